@@ -20,7 +20,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.grape.codecs.sbe"
                    id="7"
-                   version="6"
+                   version="7"
                    semanticVersion="0.1"
                    description="Grape wire protocol and journal records"
                    byteOrder="littleEndian">
@@ -154,6 +154,27 @@
             <validValue name="BATCH_TRAILER" description="Last record of a batch frame">6</validValue>
             <validValue name="GROUP_STATE" description="Full state of a group at the start of a segment, so that older segments can be recycled">7</validValue>
             <validValue name="INCARNATION" description="Storage id and incarnation of the local node or a peer">8</validValue>
+        </enum>
+        <enum name="ErrorReason" encodingType="uint16" description="Tells apart the errors that share a code">
+            <validValue name="UNSPECIFIED" description="The code needs no reason, or the reason is not known">0</validValue>
+            <validValue name="NAME_IS_COLLECTION" description="COLLECTION_EXISTS: a collection has the name">1</validValue>
+            <validValue name="NAME_IS_ALIAS" description="COLLECTION_EXISTS: an alias has the name">2</validValue>
+            <validValue name="QUERY_INPUT" description="UNKNOWN_POINT: a query names the point as an input">3</validValue>
+            <validValue name="NO_FALLBACK" description="UNKNOWN_SHARD_KEY: the fallback key does not exist either">4</validValue>
+            <validValue name="DAMAGED_POINT" description="DATA_CORRUPT: the only replica of a point is damaged">5</validValue>
+            <validValue name="UNFINISHED_RECOVERY" description="DATA_CORRUPT: a recovery into the data directory was interrupted">6</validValue>
+            <validValue name="OVERLOAD" description="BACK_PRESSURE: the node has too many requests in flight">100</validValue>
+            <validValue name="MIGRATION" description="BACK_PRESSURE: writes are throttled for a shard migration">101</validValue>
+            <validValue name="DISK_SPACE" description="BACK_PRESSURE: disk space is too low for the writes in flight">102</validValue>
+            <validValue name="INDEXING" description="BACK_PRESSURE: writes are throttled by the indexing backlog">103</validValue>
+            <validValue name="NEW_LEADER" description="BACK_PRESSURE: a new leader is taking over the group">104</validValue>
+            <validValue name="BACKUP" description="BACK_PRESSURE: a backup is pinning the group's state">105</validValue>
+            <validValue name="CATALOG_CHANGE" description="BACK_PRESSURE: a change to the collection is still reaching this group">106</validValue>
+            <validValue name="CLUSTER_CHANGE" description="BACK_PRESSURE: a change to the cluster is still in progress">107</validValue>
+            <validValue name="REPLICA_BUSY" description="BACK_PRESSURE: the replica is updating its state">108</validValue>
+            <validValue name="RATE_LIMIT" description="BACK_PRESSURE: the rest of the update waits for the write rate limit">109</validValue>
+            <validValue name="SLOW_CLIENT" description="BACK_PRESSURE: the client receives its replies too slowly">110</validValue>
+            <validValue name="CANCELLED" description="BACK_PRESSURE: the client cancelled the read">111</validValue>
         </enum>
         <enum name="ErrorCode" encodingType="uint16" description="Reason for a failure; see docs/reference/errors.md">
             <validValue name="OK" description="No error">0</validValue>
@@ -554,13 +575,18 @@
     <sbe:message name="ErrorReply" id="41" description="Reports a failed request, which had no effect unless the code indicates an unknown outcome">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
-        <field name="code" id="3" type="ErrorCode" description="Reason"/>
+        <field name="code" id="3" type="ErrorCode" description="Kind of failure"/>
         <field name="retryAfterMs" id="4" type="int32" description="Delay before retrying; -1 if not retryable"/>
         <field name="leaderNodeId" id="5" type="int32" description="NOT_LEADER: the leader, or -1 if unknown"/>
         <field name="tableEpoch" id="6" type="int64" description="NOT_OWNER: epoch of the newer shard table"/>
         <field name="point" id="8" type="int32" description="VERSION_MISMATCH: zero-based index of the first mismatching point; otherwise -1"/>
         <field name="currentVersion" id="9" type="int64" description="VERSION_MISMATCH: that point's version, or -1 if missing; otherwise null"/>
+        <field name="reason" id="10" type="ErrorReason" sinceVersion="7" description="Tells apart the errors that share a code"/>
+        <field name="expected" id="11" type="int64" sinceVersion="7" description="Required value or limit, or null"/>
+        <field name="actual" id="12" type="int64" sinceVersion="7" description="Value found instead, or null"/>
         <data name="text" id="7" type="varStringEncoding" description="Human-readable details"/>
+        <data name="subject" id="13" type="varStringEncoding" sinceVersion="7" description="Name, id or setting that the error is about; may be empty"/>
+        <data name="hint" id="14" type="varStringEncoding" sinceVersion="7" description="Remedy with which the text ends; may be empty"/>
     </sbe:message>
     <sbe:message name="GetReply" id="42" description="Returns points for Get, in request order">
         <field name="sessionId" id="1" type="int64" description="Session id"/>

@@ -207,7 +207,8 @@ public final class BatchIngestor implements AutoCloseable {
         @Override
         public void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
             if (templateId != WriteReplyDecoder.TEMPLATE_ID) {
-                onError(ErrorCode.INTERNAL, "unexpected reply template " + templateId + " for an upsert");
+                onError(new GrapeException(
+                        ErrorCode.INTERNAL, "unexpected reply template " + templateId + " for an upsert"));
                 return;
             }
             try {
@@ -219,10 +220,10 @@ public final class BatchIngestor implements AutoCloseable {
         }
 
         @Override
-        public void onError(ErrorCode code, String message) {
+        public void onError(GrapeException error) {
             try {
                 failed.addAndGet(count);
-                listener.onFailed(ids, count, new GrapeException(code, message));
+                listener.onFailed(ids, count, error);
             } finally {
                 release(this);
             }

@@ -16,6 +16,7 @@ import io.grape.client.internal.session.ClientCore;
 import io.grape.client.internal.session.ClientNetwork;
 import io.grape.client.internal.session.NodeLink;
 import io.grape.client.internal.session.SessionConfig;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -100,8 +101,8 @@ class CallbackAllocationTest implements WriteCallback, SearchCallback, GetCallba
     }
 
     @Override
-    public void onError(ErrorCode code, String message) {
-        throw new AssertionError(code + " " + message);
+    public void onError(GrapeException error) {
+        throw new AssertionError(error.code() + " " + error.getMessage());
     }
 
     /** Encodes one reply per operation and group, and repeats it with the ids of each later request. */

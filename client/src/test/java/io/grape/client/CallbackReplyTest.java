@@ -80,7 +80,7 @@ class CallbackReplyTest {
             }
 
             @Override
-            public void onError(ErrorCode code, String message) {}
+            public void onError(GrapeException error) {}
         };
         reply.forGet(failing);
         assertThatThrownBy(() -> deliver(GetReplyDecoder.TEMPLATE_ID, GET_REPLY))
@@ -103,7 +103,7 @@ class CallbackReplyTest {
             }
 
             @Override
-            public void onError(ErrorCode code, String message) {}
+            public void onError(GrapeException error) {}
         };
         reply.forSearch(recorder).onPart(1, 5);
         reply.release();
@@ -115,7 +115,7 @@ class CallbackReplyTest {
 
     @Test
     void outcomeWithoutPendingRequestIsInternalError() {
-        assertThatThrownBy(() -> reply.onError(ErrorCode.TIMED_OUT, "late"))
+        assertThatThrownBy(() -> reply.onError(new GrapeException(ErrorCode.TIMED_OUT, "late")))
                 .hasMessageContaining("reply handler has no pending request: late")
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INTERNAL));

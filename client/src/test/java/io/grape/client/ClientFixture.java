@@ -14,7 +14,7 @@ import io.grape.client.collection.WriteResult;
 import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.FutureReply;
 import io.grape.client.internal.routing.ReplyDecoder;
-import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.WriteReplyDecoder;
 import io.grape.model.Payloads;
 import io.grape.model.PointId;
@@ -76,8 +76,8 @@ abstract class ClientFixture {
         }
 
         @Override
-        public void onError(ErrorCode code, String message) {
-            lines.add(code + " " + message);
+        public void onError(GrapeException error) {
+            lines.add(error.code() + " " + error.getMessage());
         }
     }
 

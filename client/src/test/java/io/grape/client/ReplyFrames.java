@@ -1,6 +1,7 @@
 package io.grape.client;
 
 import io.grape.client.bulk.PointBatch;
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CollectionsReplyEncoder;
 import io.grape.codecs.sbe.ErrorCode;
@@ -92,6 +93,7 @@ public final class ReplyFrames {
                 .leaderNodeId(leaderNodeId)
                 .tableEpoch(0)
                 .text(text);
+        ErrorDetails.NONE.encode(encoder);
         return toFrame(buffer, encoder.limit());
     }
 

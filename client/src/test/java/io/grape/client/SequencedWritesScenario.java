@@ -44,8 +44,8 @@ class SequencedWritesScenario extends ClientFixture {
             }
 
             @Override
-            public void onError(ErrorCode code, String message) {
-                outcomes.add(code + " " + message);
+            public void onError(GrapeException error) {
+                outcomes.add(error.code() + " " + error.getMessage());
             }
 
             @Override

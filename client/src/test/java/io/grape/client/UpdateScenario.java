@@ -216,6 +216,22 @@ class UpdateScenario extends ClientFixture {
         }
     }
 
+    @Test
+    void timeoutAfterAnAppliedPartDoesNotDenyTheWholeWrite() {
+        List<Point> points = points(GroupFrames.idsOf(WORDS.id(), 1, 3), 50_000);
+        try (GrapeClient client = connect(config -> {})) {
+            cluster.script = (node, request) -> {
+                cluster.script = (sameNode, next) -> node.reject(next, ErrorCode.BACK_PRESSURE, 60_000, -1);
+                accept(node, request);
+            };
+            CollectionClient words = client.collection(WORDS).withTimeout(Duration.ofSeconds(3));
+
+            assertThatThrownBy(() -> words.upsert(points))
+                    .hasMessageContainingAll("this part was not applied", "other parts were applied and changed 3")
+                    .hasMessageNotContaining("the write was not applied");
+        }
+    }
+
     /** Opens "words", then moves that name to collection 8, which only the groups from {@code firstSwitched} know. */
     private List<Integer> collectionsUpdatedDuringSwitch(int firstSwitched) {
         AtomicInteger target = new AtomicInteger(7);

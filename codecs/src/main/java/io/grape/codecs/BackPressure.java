@@ -1,11 +1,9 @@
 package io.grape.codecs;
 
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ErrorReason;
 
-/**
- * The causes of {@code BACK_PRESSURE}. An error message starts with its cause, from which the metric takes its label, so
- * the two always agree.
- */
+/** The causes of {@code BACK_PRESSURE}. Each is the {@link ErrorReason} of the same name, and a label of the metric. */
 public enum BackPressure {
     /** A queue or a memory budget is full. */
     OVERLOAD("the node has too many requests in flight", "retry later, or send fewer at once"),
@@ -36,16 +34,17 @@ public enum BackPressure {
 
     private final String cause;
     private final String message;
+    private final ErrorDetails details = ErrorDetails.of(ErrorReason.valueOf(name()), "");
 
     BackPressure(String cause, String remedy) {
         this.cause = cause;
         this.message = cause + "; " + remedy;
     }
 
-    /** Returns the cause with which a message starts, or {@link #OVERLOAD} for the message of a particular queue or budget. */
-    public static BackPressure of(String message) {
+    /** Returns the cause that is a reason, or {@link #OVERLOAD} for any other reason. */
+    public static BackPressure of(ErrorReason reason) {
         for (BackPressure candidate : CAUSES) {
-            if (message.startsWith(candidate.cause)) {
+            if (candidate.details.reason() == reason) {
                 return candidate;
             }
         }
@@ -57,13 +56,23 @@ public enum BackPressure {
         return message;
     }
 
-    /** Returns the cause, followed by details that include a remedy. */
-    public String message(String details) {
-        return cause + ": " + details;
+    /** Returns details whose reason is this cause. */
+    public ErrorDetails details() {
+        return details;
+    }
+
+    /** Returns the error with the usual remedy. */
+    public GrapeException error() {
+        return new GrapeException(ErrorCode.BACK_PRESSURE, details, message);
+    }
+
+    /** Returns an error whose message is the cause, followed by an explanation that includes a remedy. */
+    public GrapeException error(String explanation) {
+        return new GrapeException(ErrorCode.BACK_PRESSURE, details, cause + ": " + explanation);
     }
 
     /** Records this cause as the request's rejection, and returns {@code BACK_PRESSURE}. Does not allocate. */
     public ErrorCode reject(RequestView request) {
-        return request.reject(ErrorCode.BACK_PRESSURE, message);
+        return request.reject(ErrorCode.BACK_PRESSURE, details, message);
     }
 }

@@ -39,6 +39,7 @@ public final class RequestView {
     private int blockLength;
     private ErrorCode rejectionCode = ErrorCode.OK;
     private String rejectionMessage = "";
+    private ErrorDetails rejectionDetails = ErrorDetails.NONE;
 
     /** Points this view at a frame. Returns false, leaving the view unchanged, if the frame is not a request. */
     @HotPath
@@ -87,7 +88,18 @@ public final class RequestView {
      * @return {@code code}
      */
     public ErrorCode reject(ErrorCode code, String message) {
+        return reject(code, ErrorDetails.NONE, message);
+    }
+
+    /** Records an exception as the reason why this request is rejected, and returns its code. */
+    public ErrorCode reject(GrapeException error) {
+        return reject(error.code(), error.details(), error.getMessage());
+    }
+
+    /** Like {@link #reject(ErrorCode, String)}, with details. */
+    public ErrorCode reject(ErrorCode code, ErrorDetails details, String message) {
         rejectionCode = code;
+        rejectionDetails = details;
         rejectionMessage = message;
         return code;
     }
@@ -95,6 +107,11 @@ public final class RequestView {
     /** Returns the message that {@link #reject} recorded for this request and error, or else {@code fallback}. */
     public String rejectionMessage(ErrorCode code, String fallback) {
         return code == rejectionCode ? rejectionMessage : fallback;
+    }
+
+    /** Returns the details that {@link #reject} recorded for this request and error, if any. */
+    public ErrorDetails rejectionDetails(ErrorCode code) {
+        return code == rejectionCode ? rejectionDetails : ErrorDetails.NONE;
     }
 
     /** Returns the request's descriptor. */

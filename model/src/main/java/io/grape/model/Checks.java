@@ -52,6 +52,11 @@ public final class Checks {
 
     /** Returns {@code text} in quotes for an error message, shortened if it is long. */
     public static String quote(String text) {
-        return '"' + (text.length() > MAX_QUOTED_CHARS ? text.substring(0, MAX_QUOTED_CHARS) + "..." : text) + '"';
+        return '"' + abbreviate(text) + '"';
+    }
+
+    /** Shortens a text from a request for an error message. */
+    public static String abbreviate(String text) {
+        return text.length() > MAX_QUOTED_CHARS ? text.substring(0, MAX_QUOTED_CHARS) + "..." : text;
     }
 }

@@ -1,5 +1,6 @@
 package io.grape.model;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 
@@ -10,6 +11,11 @@ public final class ModelException extends GrapeException {
     /** Creates an exception with a specific code, such as {@code DIMENSION_MISMATCH}. */
     public ModelException(ErrorCode code, String message) {
         super(code, message);
+    }
+
+    /** Creates an exception with a specific code and details. */
+    public ModelException(ErrorCode code, ErrorDetails details, String message) {
+        super(code, details, message);
     }
 
     /** Returns a {@code MALFORMED_REQUEST}: the input does not parse into the expected type. */

@@ -35,8 +35,8 @@ record PointRead(long version, long value, Position position) {
             }
 
             @Override
-            public void onError(ErrorCode code, String message) {
-                result.completeExceptionally(new GrapeException(code, message));
+            public void onError(GrapeException error) {
+                result.completeExceptionally(error);
             }
         };
         if (!client.get(collection, new long[] {key}, true, consistency, callback)) {

@@ -86,7 +86,7 @@ public final class WordSetConverter {
         } catch (JacksonIOException ex) {
             throw ex.getCause();
         } catch (GrapeException malformed) {
-            throw new GrapeException(malformed.code(), source + ": " + malformed.getMessage(), malformed);
+            throw malformed.withMessage(source + ": " + malformed.getMessage());
         }
     }
 

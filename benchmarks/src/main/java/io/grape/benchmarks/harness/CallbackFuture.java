@@ -4,7 +4,6 @@ import io.grape.client.callback.HitCursor;
 import io.grape.client.callback.SearchCallback;
 import io.grape.client.callback.WriteCallback;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -41,7 +40,7 @@ public final class CallbackFuture implements WriteCallback, SearchCallback {
     }
 
     @Override
-    public void onError(ErrorCode code, String message) {
-        result.completeExceptionally(new GrapeException(code, message));
+    public void onError(GrapeException error) {
+        result.completeExceptionally(error);
     }
 }

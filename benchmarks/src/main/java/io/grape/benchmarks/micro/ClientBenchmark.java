@@ -12,7 +12,7 @@ import io.grape.client.callback.SearchCallback;
 import io.grape.client.callback.WriteCallback;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Consistency;
-import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.GrapeException;
 import io.grape.model.schema.Metric;
 import io.grape.testbed.process.Directories;
 import java.io.IOException;
@@ -149,8 +149,8 @@ public class ClientBenchmark {
         }
 
         @Override
-        public void onError(ErrorCode code, String message) {
-            failure = code + ": " + message;
+        public void onError(GrapeException error) {
+            failure = error.code() + ": " + error.getMessage();
             inFlight.decrementAndGet();
         }
     }

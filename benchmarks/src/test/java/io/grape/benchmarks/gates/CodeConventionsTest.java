@@ -14,6 +14,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("extended")
 class CodeConventionsTest {
@@ -26,6 +28,15 @@ class CodeConventionsTest {
     /** Modules that must use an injected clock. */
     private static final Set<String> INJECTED_CLOCK_MODULES =
             Set.of("platform", "codecs", "transport", "raft", "shards", "vectors");
+
+    /** These read exceptions of the JDK, Aeron or Jackson, which have nothing but a message to tell them apart. */
+    private static final Set<String> FOREIGN_MESSAGE_READERS = Set.of(
+            "DiskFullClassifier.java",
+            "FatalHandler.java",
+            "JsonBody.java",
+            "NodeTransport.java",
+            "Parsers.java",
+            "ThrottledErrorHandler.java");
 
     @TempDir
     Path directory;
@@ -89,6 +100,33 @@ class CodeConventionsTest {
             }
         }
         assertThat(violations).isEmpty();
+    }
+
+    @Test
+    void noShippedCodeParsesAnErrorMessage() {
+        List<Path> sources = REPOSITORY.modules().stream()
+                .flatMap(module -> REPOSITORY.sources(module, "main").stream())
+                .toList();
+        assertThat(MessageParsing.files(sources))
+                .as("files that inspect the text of an error; use GrapeException.details() instead")
+                .containsExactlyInAnyOrderElementsOf(FOREIGN_MESSAGE_READERS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "return e.getMessage().contains(\"x\");",
+                "String text = String.valueOf(e.getMessage()); return text.startsWith(\"x\");",
+                "return PATTERN.matcher(e.getMessage()).find();",
+                "return message.indexOf(\"x\") > 0;"
+            })
+    void detectsMessageParsing(String body) throws IOException {
+        String source = "class A { boolean m(Exception e, String message) { %s } }";
+        Path parses = Files.writeString(directory.resolve("Parses.java"), source.formatted(body));
+        Path prints = Files.writeString(
+                directory.resolve("Prints.java"),
+                source.formatted("log(e.getMessage() + message); return name.contains(\"x\");"));
+        assertThat(MessageParsing.files(List.of(parses, prints))).containsExactly("Parses.java");
     }
 
     @Test

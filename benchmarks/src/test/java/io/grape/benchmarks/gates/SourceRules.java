@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -24,23 +25,31 @@ final class SourceRules {
 
     /** Returns one message for each method that is too long. */
     static List<String> violations(List<Path> files) {
-        if (files.isEmpty()) {
-            return List.of();
-        }
         List<String> violations = new ArrayList<>();
+        parse(
+                files,
+                (unit, positions) -> new MethodScanner(fileOf(unit), unit, positions, violations).scan(unit, null));
+        return violations;
+    }
+
+    /** Passes the syntax tree of each file to a visitor. */
+    static void parse(List<Path> files, BiConsumer<CompilationUnitTree, SourcePositions> visitor) {
+        if (files.isEmpty()) {
+            return;
+        }
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, null)) {
             JavacTask task = (JavacTask) compiler.getTask(
                     null, manager, null, List.of("-proc:none"), null, manager.getJavaFileObjectsFromPaths(files));
             SourcePositions positions = Trees.instance(task).getSourcePositions();
-            for (CompilationUnitTree unit : task.parse()) {
-                Path file = Path.of(unit.getSourceFile().toUri());
-                new MethodScanner(file, unit, positions, violations).scan(unit, null);
-            }
+            task.parse().forEach(unit -> visitor.accept(unit, positions));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return violations;
+    }
+
+    static Path fileOf(CompilationUnitTree unit) {
+        return Path.of(unit.getSourceFile().toUri());
     }
 
     private static final class MethodScanner extends TreeScanner<Void, Void> {

@@ -1,5 +1,6 @@
 package io.grape.client.bulk;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.JvmFlags;
 import io.grape.codecs.MessageLimits;
@@ -134,6 +135,7 @@ public final class PointBatch {
         if (vector.length != dimension) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
+                    ErrorDetails.NONE.withValues(dimension, vector.length),
                     "point " + Long.toUnsignedString(idLow) + " has " + vector.length
                             + " dimensions, but the batch expects " + dimension
                             + "; check that the same embedding model is used for all points");

@@ -1,6 +1,6 @@
 package io.grape.client.callback;
 
-import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.GrapeException;
 
 /**
  * Receives the outcome of {@link io.grape.client.CallbackClient#get}. Each request produces exactly one result or error, unless it is
@@ -17,8 +17,7 @@ public interface GetCallback extends Cancellable {
     /**
      * Called when the read fails or times out.
      *
-     * @param code the error code; see {@link io.grape.client.RetryAdvice#of}
-     * @param message human-readable description of the error
+     * @param error the failure; see {@link io.grape.client.RetryAdvice#of}
      */
-    void onError(ErrorCode code, String message);
+    void onError(GrapeException error);
 }

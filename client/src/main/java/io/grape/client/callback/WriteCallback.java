@@ -1,6 +1,6 @@
 package io.grape.client.callback;
 
-import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.GrapeException;
 
 /**
  * Receives the outcome of a write. Exactly one of {@link #onWritten} and {@link #onError} is called per request,
@@ -31,8 +31,7 @@ public interface WriteCallback extends Cancellable {
      * Called when the write fails. After {@code TIMED_OUT}, the write may or may not have been applied. A multi-group
      * write may have committed in some groups; see {@link #onPart}.
      *
-     * @param code the error code; see {@link io.grape.client.RetryAdvice#of}
-     * @param message human-readable description of the error
+     * @param error the failure; see {@link io.grape.client.RetryAdvice#of}
      */
-    void onError(ErrorCode code, String message);
+    void onError(GrapeException error);
 }

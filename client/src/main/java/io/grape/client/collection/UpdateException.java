@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signals that a part of an update failed. Each part is atomic, and other parts may have been applied. The code is that
- * of the first part whose outcome is unknown, or else of the first failure.
+ * Signals that a part of an update failed. Each part is atomic, and other parts may have been applied. The code and the
+ * details are those of the first part whose outcome is unknown, or else of the first failure.
  */
 public final class UpdateException extends GrapeException {
     private static final long serialVersionUID = 1L;
@@ -48,7 +48,11 @@ public final class UpdateException extends GrapeException {
 
     /** Creates an exception from the first failure, the outcome of every part, and the total of the applied parts. */
     public UpdateException(GrapeException first, List<Part> parts, WriteResult applied) {
-        super(decisive(first, parts).code(), describe(decisive(first, parts), applied) + summarize(parts), first);
+        super(
+                decisive(first, parts).code(),
+                decisive(first, parts).details(),
+                describe(decisive(first, parts), applied) + summarize(parts),
+                first);
         this.parts = List.copyOf(parts);
         this.applied = applied;
     }
@@ -62,12 +66,9 @@ public final class UpdateException extends GrapeException {
     }
 
     private static String describe(GrapeException failure, WriteResult applied) {
-        String message = String.valueOf(failure.getMessage());
-        if (applied.changed() == 0) {
-            return message;
-        }
-        return message.replaceAll("the (write|batch) was not applied", "this part was not applied")
-                + "; other parts were applied and changed " + applied.changed() + " points";
+        return applied.changed() == 0
+                ? failure.getMessage()
+                : failure.getMessage() + "; other parts were applied and changed " + applied.changed() + " points";
     }
 
     /** REST and gRPC callers see only the message, so it must tell them whether anything was applied. */

@@ -2,6 +2,7 @@ package io.grape.codecs.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.Consistency;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
@@ -257,6 +258,7 @@ public final class ConformanceKit {
                     .point(-1)
                     .currentVersion(ErrorReplyEncoder.currentVersionNullValue())
                     .text("not the leader");
+            ErrorDetails.NONE.encode(reply);
             return reply.limit();
         });
         toNode("close", "Closes the session. There is no reply.", buffer -> {

@@ -1,6 +1,8 @@
 package io.grape.model.key;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ErrorReason;
 import io.grape.model.ModelException;
 import java.util.List;
 import java.util.function.Predicate;
@@ -44,6 +46,7 @@ public sealed interface ShardKeySelector {
             }
             throw new ModelException(
                     ErrorCode.UNKNOWN_SHARD_KEY,
+                    ErrorDetails.of(ErrorReason.NO_FALLBACK, target.toString()),
                     "Neither shard key " + target + " nor its fallback " + fallback + " exists; create one of them");
         }
     }

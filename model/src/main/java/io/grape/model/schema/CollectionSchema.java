@@ -1,5 +1,6 @@
 package io.grape.model.schema;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
@@ -116,6 +117,7 @@ public record CollectionSchema(
         if (column == null) {
             throw new ModelException(
                     ErrorCode.UNKNOWN_VECTOR,
+                    ErrorDetails.about(name),
                     "the collection has no "
                             + (name.isEmpty() ? "default vector" : "vector named " + Checks.quote(name))
                             + "; use one of "

@@ -1,5 +1,6 @@
 package io.grape.model.schema;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
@@ -19,6 +20,9 @@ import tools.jackson.databind.node.ObjectNode;
  * @param config the settings in the form of Qdrant's {@code strict_mode_config}; must not be modified
  */
 public record StrictMode(ObjectNode config) {
+    /** The setting that limits the indices of a sparse vector. */
+    public static final String MAX_LENGTH = "max_length";
+
     /** The member of {@link CollectionSchema#options} that holds the settings. */
     public static final String OPTION = "strict_mode_config";
     /** The value of a limit that is not set. */
@@ -135,7 +139,7 @@ public record StrictMode(ObjectNode config) {
 
     /** Returns the maximum number of indices of a written sparse vector, or {@link #UNLIMITED}. */
     public long maxIndices(String vector) {
-        return orUnlimited(config.path("sparse_config").path(vector).path("max_length"));
+        return orUnlimited(config.path("sparse_config").path(vector).path(MAX_LENGTH));
     }
 
     /** Returns the settings as collection options, for {@link CollectionSchema#options} or a schema change. */
@@ -152,13 +156,16 @@ public record StrictMode(ObjectNode config) {
 
     /** Returns the error for a value above the maximum that a setting gives. */
     public static ModelException exceeded(String setting, Number max, String subject, Number value) {
-        return violation("Limit exceeded: " + subject + " is " + value + ", but the collection's strict mode allows "
-                + max + "; lower it, or raise " + setting);
+        ErrorDetails details = ErrorDetails.about(setting);
+        return violation(
+                max instanceof Double ? details : details.withValues(max.longValue(), value.longValue()),
+                "Limit exceeded: " + subject + " is " + value + ", but the collection's strict mode allows " + max
+                        + "; lower it, or raise " + setting);
     }
 
-    /** Returns a {@code STRICT_MODE_VIOLATION}. */
-    public static ModelException violation(String message) {
-        return new ModelException(ErrorCode.STRICT_MODE_VIOLATION, message);
+    /** Returns a {@code STRICT_MODE_VIOLATION}, whose subject is the setting that forbids the request. */
+    public static ModelException violation(ErrorDetails details, String message) {
+        return new ModelException(ErrorCode.STRICT_MODE_VIOLATION, details, message);
     }
 
     private static long orUnlimited(JsonNode value) {

@@ -1,5 +1,6 @@
 package io.grape.model.schema;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
@@ -47,6 +48,7 @@ public record VectorColumn(int id, String name, VectorSpec spec) {
         if (dimension != spec.dimension()) {
             throw new ModelException(
                     ErrorCode.DIMENSION_MISMATCH,
+                    ErrorDetails.about(name).withValues(spec.dimension(), dimension),
                     owner + " has " + dimension + " dimensions, but " + label() + " expects " + spec.dimension()
                             + ". Check that the same embedding model is used for the whole collection.");
         }

@@ -1,5 +1,6 @@
 package io.grape.model.strict;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.model.Checks;
 import io.grape.model.PayloadPath;
 import io.grape.model.filter.Filter;
@@ -99,10 +100,12 @@ final class RequiredIndexes {
     private void require(PayloadPath path, List<IndexType> types) {
         PayloadIndex index = schema.indexes().get(path);
         if (!isWaived && (index == null || !types.contains(index.type()))) {
-            throw StrictMode.violation("Index required but not found for " + Checks.quote(path.toString())
-                    + ": the collection's strict mode needs one of the types "
-                    + types.toString().toLowerCase(Locale.ROOT) + "; create the index, or allow "
-                    + permission.member());
+            throw StrictMode.violation(
+                    ErrorDetails.about(permission.member()),
+                    "Index required but not found for " + Checks.quote(path.toString())
+                            + ": the collection's strict mode needs one of the types "
+                            + types.toString().toLowerCase(Locale.ROOT) + "; create the index, or allow "
+                            + permission.member());
         }
     }
 }

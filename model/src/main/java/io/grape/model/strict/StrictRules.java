@@ -1,5 +1,6 @@
 package io.grape.model.strict;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.Point;
@@ -183,7 +184,7 @@ public final class StrictRules {
         }
         if (vector instanceof Vector.Sparse sparse && sparse.indices().length > mode.maxIndices(name)) {
             String subject = "the number of indices of vector " + Checks.quote(name);
-            throw StrictMode.exceeded("max_length", mode.maxIndices(name), subject, sparse.indices().length);
+            throw StrictMode.exceeded(StrictMode.MAX_LENGTH, mode.maxIndices(name), subject, sparse.indices().length);
         }
     }
 
@@ -216,8 +217,10 @@ public final class StrictRules {
 
     private void checkExact(boolean isExact) {
         if (isExact && !mode.allows(Permission.SEARCH_ALLOW_EXACT)) {
-            throw StrictMode.violation("Exact search disabled by the collection's strict mode; set exact to false,"
-                    + " or enable search_allow_exact");
+            throw StrictMode.violation(
+                    ErrorDetails.about("search_allow_exact"),
+                    "Exact search disabled by the collection's strict mode; set exact to false,"
+                            + " or enable search_allow_exact");
         }
     }
 

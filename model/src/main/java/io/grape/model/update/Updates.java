@@ -196,7 +196,7 @@ public final class Updates {
         try {
             Payloads.check(payload);
         } catch (ModelException cause) {
-            throw new ModelException(cause.code(), owner + ": " + cause.getMessage());
+            throw new ModelException(cause.code(), cause.details(), owner + ": " + cause.getMessage());
         }
         try {
             return Payloads.toReadableBytes(payload, bytes -> checkPayloadSize(owner, bytes));

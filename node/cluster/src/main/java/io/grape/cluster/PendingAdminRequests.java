@@ -72,15 +72,12 @@ public final class PendingAdminRequests<S> {
             if (mayBeLost) {
                 Requester requester = request.requester();
                 if (isLeader) {
-                    String text = BackPressure.CLUSTER_CHANGE.message();
                     requester
                             .replies()
                             .rejected(
                                     requester.sessionId(),
                                     requester.correlationId(),
-                                    ErrorCode.BACK_PRESSURE,
-                                    -1,
-                                    text);
+                                    BackPressure.CLUSTER_CHANGE.error());
                 } else {
                     requester
                             .replies()

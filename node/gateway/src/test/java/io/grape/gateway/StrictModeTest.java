@@ -10,6 +10,7 @@ import io.grape.client.callback.HitCursor;
 import io.grape.client.callback.SearchCallback;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Consistency;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.StrictMode;
@@ -78,8 +79,8 @@ class StrictModeTest {
                 }
 
                 @Override
-                public void onError(ErrorCode code, String message) {
-                    outcome.complete(code);
+                public void onError(GrapeException error) {
+                    outcome.complete(error.code());
                 }
             };
             boolean isSent = client.callbacks(Duration.ofMinutes(1))

@@ -4,6 +4,7 @@ import io.grape.client.ClientConfig;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ErrorReason;
 import io.grape.node.assembly.LocalReplicas;
 import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.BootstrapPolicy;
@@ -121,8 +122,7 @@ public final class GrapeNode implements AutoCloseable {
 
     /** Adds the recovery command to a report of corruption. The components that detect it do not know the directory. */
     private static GrapeException withRemedy(GrapeException failure, NodeConfig config) {
-        String message = String.valueOf(failure.getMessage());
-        if (failure.code() != ErrorCode.DATA_CORRUPT || message.contains("grape recover")) {
+        if (failure.code() != ErrorCode.DATA_CORRUPT || failure.details().reason() == ErrorReason.UNFINISHED_RECOVERY) {
             return failure;
         }
         Path data = config.dataDirectory().toAbsolutePath().normalize();
@@ -131,7 +131,7 @@ public final class GrapeNode implements AutoCloseable {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 ErrorCode.DATA_CORRUPT,
-                message + ". If no other node has the data, salvage it with '" + command + "'",
+                failure.getMessage() + ". If no other node has the data, salvage it with '" + command + "'",
                 failure);
     }
 

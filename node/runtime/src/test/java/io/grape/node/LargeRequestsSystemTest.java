@@ -16,9 +16,9 @@ import io.grape.client.internal.session.ClientCore;
 import io.grape.client.internal.session.ReplyHandler;
 import io.grape.client.internal.session.RequestSlot;
 import io.grape.client.internal.session.SessionConfig;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.BooleanType;
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchEncoder;
 import io.grape.model.Payloads;
@@ -231,8 +231,8 @@ class LargeRequestsSystemTest {
             }
 
             @Override
-            public void onError(ErrorCode code, String message) {
-                outcome.complete(message);
+            public void onError(GrapeException error) {
+                outcome.complete(error.getMessage());
             }
         };
         try (var core = new ClientCore(config, network, System::nanoTime, new BackoffIdleStrategy(), 1)) {

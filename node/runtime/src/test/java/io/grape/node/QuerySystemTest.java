@@ -7,14 +7,17 @@ import static io.grape.model.query.QueryRequest.nearest;
 import static io.grape.model.query.QueryRequest.recommend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.QueryResult;
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ErrorReason;
 import io.grape.model.GeoPoint;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
@@ -41,6 +44,8 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorSpec;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.testing.Wait;
@@ -366,6 +371,28 @@ class QuerySystemTest {
                 .cause()
                 .isInstanceOfSatisfying(
                         GrapeException.class, error -> assertThat(error.code()).isEqualTo(ErrorCode.UNKNOWN_VECTOR));
+    }
+
+    @Test
+    void errorsOfTheClientAndOfNodesHaveDetails() {
+        GrapeClient client = NODES.getLast().client();
+        CollectionClient points = client.collection("small");
+
+        assertThat(detailsOf(() -> points.query(nearest(1, 2, 3).using("line"))))
+                .isEqualTo(ErrorDetails.about("line").withValues(1, 3));
+        assertThat(detailsOf(() -> points.query(nearest(X).using("absent")))).isEqualTo(ErrorDetails.about("absent"));
+        assertThat(detailsOf(() -> client.collection("absent")).subject()).isEqualTo("absent");
+        assertThat(detailsOf(() -> points.update(Update.increment(Selector.ids(77), "n", 1))))
+                .isEqualTo(ErrorDetails.about("77"));
+        assertThat(detailsOf(() -> points.update(Update.delete(Selector.ids(77)).ifVersion(4))))
+                .isEqualTo(ErrorDetails.about("77").withValues(4, 0));
+        assertThat(detailsOf(() -> client.createNewCollection("small", SCHEMA)))
+                .isEqualTo(ErrorDetails.of(ErrorReason.NAME_IS_COLLECTION, "small")
+                        .withHint("choose another name or drop that collection"));
+    }
+
+    private static ErrorDetails detailsOf(Runnable call) {
+        return catchThrowableOfType(GrapeException.class, call::run).details();
     }
 
     @Test

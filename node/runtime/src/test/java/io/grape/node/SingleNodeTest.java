@@ -163,7 +163,7 @@ class SingleNodeTest {
         assertThatThrownBy(() -> PlainMessages.delete(
                         client, collection, new long[] {8, 7}, new long[] {PointBatch.ANY_VERSION, first}))
                 .hasMessageContaining("the point at batch index 1 has version ")
-                .hasMessageContaining("the batch was not applied");
+                .hasMessageContaining("read the point again");
         assertThat(client.fixedCollection("conditional").info().points()).isEqualTo(2);
     }
 

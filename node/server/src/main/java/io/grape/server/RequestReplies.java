@@ -1,6 +1,7 @@
 package io.grape.server;
 
 import io.grape.codecs.BackPressure;
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
@@ -61,7 +62,8 @@ public final class RequestReplies implements RequestSink {
             case LEADER_CHANGING -> BackPressure.NEW_LEADER.message();
             default -> ErrorMessages.text(code);
         };
-        replies.rejected(sessionId, correlationId, code, leaderNodeId, text);
+        ErrorDetails details = reason == LEADER_CHANGING ? BackPressure.NEW_LEADER.details() : ErrorDetails.NONE;
+        replies.rejected(sessionId, correlationId, code, leaderNodeId, details, text);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.internal.session.ClientCore;
 import io.grape.client.internal.session.ReplyHandler;
 import io.grape.client.internal.session.RequestSlot;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PayloadPath;
@@ -165,11 +166,11 @@ final class DocumentWorkload {
             }
 
             @Override
-            public void onError(ErrorCode code, String message) {
+            public void onError(GrapeException error) {
                 isAwaitingReply = false;
                 // Another client has created the collection and changed its schema.
-                hasCollection |= code == ErrorCode.COLLECTION_EXISTS;
-                if (code == ErrorCode.NOT_OWNER) {
+                hasCollection |= error.code() == ErrorCode.COLLECTION_EXISTS;
+                if (error.code() == ErrorCode.NOT_OWNER) {
                     core.requestRoutes();
                 }
             }

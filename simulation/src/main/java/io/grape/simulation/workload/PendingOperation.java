@@ -3,6 +3,7 @@ package io.grape.simulation.workload;
 import io.grape.client.callback.HitCursor;
 import io.grape.client.callback.PointCursor;
 import io.grape.client.internal.session.ReplyHandler;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
@@ -158,16 +159,16 @@ final class PendingOperation implements ReplyHandler {
     }
 
     @Override
-    public void onError(ErrorCode code, String text) {
-        if (code == ErrorCode.MALFORMED_MESSAGE) {
+    public void onError(GrapeException error) {
+        if (error.code() == ErrorCode.MALFORMED_MESSAGE) {
             // No fault alters a message, and ignoring this would silently remove requests from the workload.
-            throw new IllegalStateException("a node could not decode a simulated request: " + text);
+            throw new IllegalStateException("a node could not decode a simulated request: " + error.getMessage());
         }
-        if (code == ErrorCode.VERSION_MISMATCH) {
+        if (error.code() == ErrorCode.VERSION_MISMATCH) {
             // Retries get the same deduplicated outcome, so no attempt was executed. Only single-point writes are
             // conditional.
             history.mismatch(operationIds[0], Outcome.NOT_REPORTED, clock.nanoTime());
-        } else if (code == ErrorCode.NOT_OWNER && kind == Kind.WRITE) {
+        } else if (error.code() == ErrorCode.NOT_OWNER && kind == Kind.WRITE) {
             // The production client would now split the write and send it under new sequence numbers.
             Arrays.stream(operationIds).forEach(id -> history.failed(id, clock.nanoTime()));
         }

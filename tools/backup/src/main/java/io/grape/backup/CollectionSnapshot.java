@@ -5,6 +5,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.RowTransfer;
 import io.grape.client.bulk.EncodedRow;
 import io.grape.client.collection.CollectionInfo;
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
@@ -66,12 +67,14 @@ public final class CollectionSnapshot {
 
     private static void writePinned(GrapeClient client, CollectionInfo collection, Destination destination) {
         try (ClusterSnapshot state = Retries.DEFAULT.get(client.bulk()::snapshot)) {
+            String hint = "check whether it was dropped";
             CollectionInfo pinned = state.collections().stream()
                     .filter(other -> other.id() == collection.id())
                     .findAny()
                     .orElseThrow(() -> new GrapeException(
                             ErrorCode.UNKNOWN_COLLECTION,
-                            "collection '" + collection.name() + "' does not exist; check whether it was dropped"));
+                            ErrorDetails.about(collection.name()).withHint(hint),
+                            "collection '" + collection.name() + "' does not exist; " + hint));
             copy(state.rows(pinned), () -> pinned, destination);
         }
     }

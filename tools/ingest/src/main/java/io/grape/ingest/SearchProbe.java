@@ -7,7 +7,7 @@ import io.grape.client.callback.HitCursor;
 import io.grape.client.callback.SearchCallback;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Consistency;
-import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.GrapeException;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Sharding;
@@ -121,7 +121,7 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
     }
 
     @Override
-    public void onError(ErrorCode code, String text) {
+    public void onError(GrapeException error) {
         window.record(TIMEOUT.toNanos());
         isInFlight.set(false);
     }

@@ -8,6 +8,7 @@ import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.ReplyDecoder.Listing;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.internal.session.RequestSlot;
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.PublishRequest;
 import io.grape.codecs.sbe.ErrorCode;
@@ -237,8 +238,10 @@ public final class CatalogClient {
     }
 
     private static GrapeException unknown(String name) {
+        String hint = "check the name or create it first";
         return new GrapeException(
                 ErrorCode.UNKNOWN_COLLECTION,
-                "collection '" + name + "' does not exist; check the name or create it first");
+                ErrorDetails.about(name).withHint(hint),
+                "collection '" + name + "' does not exist; " + hint);
     }
 }

@@ -105,7 +105,7 @@ public final class PurgeCall {
             failuresByNode.forEach(
                     (nodeId, failure) -> message.append("\n  node " + nodeId + ": " + failure.getMessage()));
             GrapeException first = failuresByNode.firstEntry().getValue();
-            throw new GrapeException(first.code(), message.toString(), first);
+            throw first.withMessage(message.toString());
         }
         return List.copyOf(nodeIds);
     }

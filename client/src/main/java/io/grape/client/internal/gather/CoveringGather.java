@@ -1,6 +1,7 @@
 package io.grape.client.internal.gather;
 
 import io.grape.client.internal.session.ReplyHandler;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.shards.ShardCoverage;
@@ -110,10 +111,10 @@ public abstract class CoveringGather extends Gather {
         if (coveredCount == expected.count() && coveredHash == expected.hash()) {
             return true;
         }
-        target.onError(
+        target.onError(new GrapeException(
                 ErrorCode.NOT_OWNER,
                 "replies covered " + coveredCount + " of " + expectedTotal().count()
-                        + " shards, but not each exactly once, because shards are migrating; retry the request");
+                        + " shards, but not each exactly once, because shards are migrating; retry the request"));
         return false;
     }
 }

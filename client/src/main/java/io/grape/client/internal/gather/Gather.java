@@ -1,10 +1,12 @@
 package io.grape.client.internal.gather;
 
 import io.grape.client.internal.session.ReplyHandler;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the replies to the parts of a multi-group request into one outcome.
@@ -27,8 +29,7 @@ public abstract class Gather {
     private int pendingParts;
     private int failedParts;
     private boolean hasCancelledPart;
-    private ErrorCode firstErrorCode = ErrorCode.OK;
-    private String firstErrorMessage = "";
+    private @Nullable GrapeException firstError;
 
     Gather(ReplyHandler target, int replyTemplateId) {
         this.replyTemplateId = replyTemplateId;
@@ -41,7 +42,7 @@ public abstract class Gather {
         pendingParts = count;
         failedParts = 0;
         hasCancelledPart = false;
-        firstErrorCode = ErrorCode.OK;
+        firstError = null;
         while (handlers.size() < count) {
             handlers.add(new PartHandler(handlers.size()));
         }
@@ -65,14 +66,14 @@ public abstract class Gather {
         }
 
         @Override
-        public void onError(ErrorCode errorCode, String errorMessage) {
-            onPartError(errorCode, errorMessage);
+        public void onError(GrapeException error) {
+            onPartError(error);
         }
 
         @Override
         public void onOutcomeUnknown() {
             // The error that follows replaces any rejection, which would claim that the failed parts had no effect.
-            firstErrorCode = ErrorCode.OK;
+            firstError = null;
         }
 
         @Override
@@ -124,8 +125,8 @@ public abstract class Gather {
         target.onPart(groupId, index);
     }
 
-    private void onPartError(ErrorCode errorCode, String errorMessage) {
-        recordFailure(errorCode, errorMessage);
+    private void onPartError(GrapeException error) {
+        recordFailure(error);
         completePart();
     }
 
@@ -136,10 +137,13 @@ public abstract class Gather {
 
     /** Records a failed part. Only the first error is reported. */
     final void recordFailure(ErrorCode errorCode, String errorMessage) {
+        recordFailure(new GrapeException(errorCode, errorMessage));
+    }
+
+    private void recordFailure(GrapeException error) {
         failedParts++;
-        if (firstErrorCode == ErrorCode.OK) {
-            firstErrorCode = errorCode;
-            firstErrorMessage = errorMessage;
+        if (firstError == null) {
+            firstError = error;
         }
     }
 
@@ -149,11 +153,9 @@ public abstract class Gather {
         }
         if (hasCancelledPart) {
             target.onCancelled();
-        } else if (firstErrorCode != ErrorCode.OK) {
-            String message = failedParts == parts
-                    ? firstErrorMessage
-                    : firstErrorMessage + partialSuccessSuffix(parts - failedParts, parts);
-            target.onError(firstErrorCode, message);
+        } else if (firstError != null) {
+            String suffix = failedParts == parts ? "" : partialSuccessSuffix(parts - failedParts, parts);
+            target.onError(suffix.isEmpty() ? firstError : firstError.withMessage(firstError.getMessage() + suffix));
         } else {
             finish();
         }

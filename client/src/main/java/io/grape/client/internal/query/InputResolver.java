@@ -1,7 +1,9 @@
 package io.grape.client.internal.query;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ErrorReason;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.PointId;
@@ -118,6 +120,7 @@ final class InputResolver {
         if (sameId == null) {
             throw new GrapeException(
                     ErrorCode.UNKNOWN_POINT,
+                    ErrorDetails.of(ErrorReason.QUERY_INPUT, id.toString()),
                     "No point with id " + id + " found; check the id, or pass a vector instead");
         }
         return sameId.getFirst();

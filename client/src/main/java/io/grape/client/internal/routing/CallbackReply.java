@@ -88,7 +88,7 @@ public final class CallbackReply implements ReplyHandler {
                 release();
             }
         } else {
-            onError(ErrorCode.INTERNAL, unexpectedTemplateMessage(templateId));
+            onError(unexpectedTemplate(templateId));
         }
     }
 
@@ -100,24 +100,24 @@ public final class CallbackReply implements ReplyHandler {
         }
     }
 
-    private static String unexpectedTemplateMessage(int templateId) {
-        return "unexpected reply template " + templateId;
+    private static GrapeException unexpectedTemplate(int templateId) {
+        return new GrapeException(ErrorCode.INTERNAL, "unexpected reply template " + templateId);
     }
 
     @Override
-    public void onError(ErrorCode code, String message) {
+    public void onError(GrapeException error) {
         WriteCallback writeCallback = write;
         SearchCallback searchCallback = search;
         GetCallback getCallback = get;
         release();
         if (writeCallback != null) {
-            writeCallback.onError(code, message);
+            writeCallback.onError(error);
         } else if (searchCallback != null) {
-            searchCallback.onError(code, message);
+            searchCallback.onError(error);
         } else if (getCallback != null) {
-            getCallback.onError(code, message);
+            getCallback.onError(error);
         } else {
-            throw new GrapeException(ErrorCode.INTERNAL, "reply handler has no pending request: " + message);
+            throw new GrapeException(ErrorCode.INTERNAL, "reply handler has no pending request: " + error.getMessage());
         }
     }
 

@@ -48,7 +48,8 @@ public final class FutureReply<T> extends CompletableFuture<T> implements ReplyH
     @Override
     public void onReply(int replyTemplateId, DirectBuffer buffer, int offset, int length) {
         if (replyTemplateId != templateId) {
-            onError(ErrorCode.INTERNAL, "expected reply template " + templateId + ", but got " + replyTemplateId);
+            onError(new GrapeException(
+                    ErrorCode.INTERNAL, "expected reply template " + templateId + ", but got " + replyTemplateId));
             return;
         }
         try {
@@ -60,8 +61,8 @@ public final class FutureReply<T> extends CompletableFuture<T> implements ReplyH
     }
 
     @Override
-    public void onError(ErrorCode code, String message) {
-        completeExceptionally(new GrapeException(code, message));
+    public void onError(GrapeException error) {
+        completeExceptionally(error);
     }
 
     /** Waits for a result, and rethrows a failure with the caller's stack trace. */
@@ -80,7 +81,7 @@ public final class FutureReply<T> extends CompletableFuture<T> implements ReplyH
                 throw partial;
             }
             if (failure.getCause() instanceof GrapeException cause) {
-                throw new GrapeException(cause.code(), String.valueOf(cause.getMessage()), cause);
+                throw cause.withMessage(cause.getMessage());
             }
             throw new GrapeException(ErrorCode.INTERNAL, "request failed: " + failure.getCause(), failure);
         }

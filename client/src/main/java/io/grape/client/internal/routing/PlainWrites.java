@@ -135,7 +135,7 @@ final class PlainWrites {
         try {
             outcome = new WriteCall(router, RequestView.ANY_NAME, handler::isCancelled).start(write);
         } catch (GrapeException invalid) {
-            router.core().schedule(0, () -> handler.onError(invalid.code(), String.valueOf(invalid.getMessage())));
+            router.core().schedule(0, () -> handler.onError(invalid));
             return;
         }
         outcome.whenComplete((result, failure) -> router.core().schedule(0, () -> report(result, failure, handler)));
@@ -143,8 +143,7 @@ final class PlainWrites {
 
     private static void report(WriteResult result, @Nullable Throwable failure, ReplyHandler handler) {
         if (failure instanceof UpdateException error) {
-            reportParts(
-                    error.applied(), handler, () -> handler.onError(error.code(), String.valueOf(error.getMessage())));
+            reportParts(error.applied(), handler, () -> handler.onError(error));
         } else if (failure != null) {
             handler.onCancelled();
         } else {

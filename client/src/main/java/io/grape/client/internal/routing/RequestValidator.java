@@ -2,6 +2,7 @@ package io.grape.client.internal.routing;
 
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 
@@ -26,6 +27,7 @@ public final class RequestValidator {
         if (dimension != collection.dimension()) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
+                    ErrorDetails.NONE.withValues(collection.dimension(), dimension),
                     subject + " has " + dimension + " dimensions, but collection '" + collection.name() + "' expects "
                             + collection.dimension()
                             + "; check that the same embedding model is used for the whole collection");
@@ -36,6 +38,7 @@ public final class RequestValidator {
         if (points > maxBatchPoints) {
             throw new GrapeException(
                     ErrorCode.BATCH_TOO_LARGE,
+                    ErrorDetails.NONE.withValues(maxBatchPoints, points),
                     "request has " + points + " points, but the maximum is " + maxBatchPoints
                             + "; use smaller batches");
         }

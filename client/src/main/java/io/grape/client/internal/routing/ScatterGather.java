@@ -128,7 +128,7 @@ final class ScatterGather implements ReplyHandler {
             }
         } catch (GrapeException failure) {
             if (failure.code() != ErrorCode.BACK_PRESSURE) {
-                abort(first, failure.code(), String.valueOf(failure.getMessage()));
+                abort(first, failure);
                 return;
             }
         }
@@ -143,14 +143,14 @@ final class ScatterGather implements ReplyHandler {
         return new GrapeException(ErrorCode.NOT_OWNER, lastRejection == null ? message : lastRejection);
     }
 
-    private void abort(int first, ErrorCode code, String message) {
+    private void abort(int first, GrapeException error) {
         if (first == 0) {
-            fail(code, message);
+            fail(error);
             return;
         }
         // Other parts may be in flight. The gather reports the failure once they have completed.
         for (int part = first, parts = plan.partCount(); part < parts; part++) {
-            plan.handlerOf(part).onError(code, message);
+            plan.handlerOf(part).onError(error);
         }
     }
 
@@ -183,22 +183,22 @@ final class ScatterGather implements ReplyHandler {
     }
 
     @Override
-    public void onError(ErrorCode code, String message) {
-        if (!isWrite && !isCancelled() && router.mayReroute(code, false, deadlineNs)) {
-            lastRejection = message;
+    public void onError(GrapeException error) {
+        if (!isWrite && !isCancelled() && router.mayReroute(error.code(), false, deadlineNs)) {
+            lastRejection = error.getMessage();
             positions.clear();
             core.requestRoutes();
             core.schedule(RequestRouter.RETRY_DELAY_NS, () -> resume(0));
-        } else if (code == ErrorCode.TIMED_OUT && lastRejection != null) {
-            fail(code, message + "; an earlier attempt was rejected: " + lastRejection);
+        } else if (error.code() == ErrorCode.TIMED_OUT && lastRejection != null) {
+            fail(error.withMessage(error.getMessage() + "; an earlier attempt was rejected: " + lastRejection));
         } else {
-            fail(code, message);
+            fail(error);
         }
     }
 
-    private void fail(ErrorCode code, String message) {
+    private void fail(GrapeException error) {
         recycleRequest();
-        handler().onError(code, message);
+        handler().onError(error);
     }
 
     @Override

@@ -93,7 +93,7 @@ record WholeBatch(CollectionInfo collection, List<PointId> ids, List<Update> upd
             }
             return new Point(id, Map.of(Vector.DEFAULT_NAME, Vector.dense(vector)), Payloads.parse(payload));
         } catch (ModelException invalid) {
-            throw new GrapeException(invalid.code(), "point " + id + ": " + invalid.getMessage(), invalid);
+            throw invalid.withMessage("point " + id + ": " + invalid.getMessage());
         }
     }
 

@@ -4,6 +4,7 @@ import io.grape.client.collection.UpdateException;
 import io.grape.client.collection.WriteResult;
 import io.grape.client.internal.session.ClientCore;
 import io.grape.client.internal.session.ReplyHandler;
+import io.grape.client.internal.session.UnappliedWriteTimeout;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
@@ -136,6 +137,9 @@ public final class WriteCall {
         if (error == null) {
             future.complete(result);
         } else {
+            if (error instanceof UnappliedWriteTimeout timeout && result.changed() > 0) {
+                error = timeout.asPart();
+            }
             future.completeExceptionally(new UpdateException(error, List.copyOf(outcomes), result));
         }
     }
@@ -185,7 +189,8 @@ public final class WriteCall {
             Operation operation = parts.element().request().operation();
             if (templateId != operation.replyTemplateId()) {
                 onOutcomeUnknown();
-                onError(ErrorCode.INTERNAL, "unexpected reply template " + templateId + " for " + operation);
+                onError(new GrapeException(
+                        ErrorCode.INTERNAL, "unexpected reply template " + templateId + " for " + operation));
                 return;
             }
             WriteResult part = ReplyDecoder.forWrite(operation).decode(buffer, offset, List.of());
@@ -205,12 +210,13 @@ public final class WriteCall {
         }
 
         @Override
-        public void onError(ErrorCode code, String message) {
+        public void onError(GrapeException error) {
+            ErrorCode code = error.code();
             if (code == ErrorCode.STALE_CATALOG) {
                 staleLanes.add(this);
                 endLane();
             } else if (code == ErrorCode.RATE_LIMITED && sentNameHash != RequestView.ANY_NAME && !isOutcomeUnknown) {
-                rateLimited = new GrapeException(code, message);
+                rateLimited = error;
                 staleLanes.add(this);
                 endLane();
             } else if (router.mayReroute(code, true, deadlineNs)) {
@@ -221,7 +227,7 @@ public final class WriteCall {
                 if (isVectorError && parts.element().request().operation() == Operation.UPSERT) {
                     hasStaleVector = true;
                 }
-                fail(new GrapeException(code, message));
+                fail(error);
             }
         }
 

@@ -1,5 +1,6 @@
 package io.grape.client.internal.session;
 
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import java.util.ArrayList;
@@ -164,7 +165,9 @@ final class ClientAgent implements Agent {
         }
         CallbackInvoker.invokeAll(
                 handlers.size(),
-                i -> handlers.get(i).onError(ErrorCode.CLIENT_CLOSED, "the client is closed; nothing was sent"));
+                i -> handlers.get(i)
+                        .onError(
+                                new GrapeException(ErrorCode.CLIENT_CLOSED, "the client is closed; nothing was sent")));
     }
 
     @Override

@@ -133,7 +133,7 @@ public final class ClientCore implements AutoCloseable {
             throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while connecting", interrupted);
         } catch (ExecutionException failure) {
             if (failure.getCause() instanceof GrapeException cause) {
-                throw new GrapeException(cause.code(), String.valueOf(cause.getMessage()), cause);
+                throw cause.withMessage(cause.getMessage());
             }
             throw new IllegalStateException(failure);
         }

@@ -1,5 +1,6 @@
 package io.grape.client.internal.session;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 
@@ -11,10 +12,17 @@ import io.grape.codecs.sbe.ErrorCode;
  * @param code the error code
  * @param retryAfterMs suggested retry delay in milliseconds; -1 if the request is not retryable
  * @param leaderNodeId the leader according to the node, or -1
+ * @param details the reason, subject and values
  * @param message human-readable description
  */
 record Rejection(
-        long sessionId, long correlationId, ErrorCode code, int retryAfterMs, int leaderNodeId, String message) {
+        long sessionId,
+        long correlationId,
+        ErrorCode code,
+        int retryAfterMs,
+        int leaderNodeId,
+        ErrorDetails details,
+        String message) {
     /** Returns whether an overloaded node has shed the request. */
     boolean isShed() {
         return code == ErrorCode.BACK_PRESSURE && retryAfterMs >= MessageLimits.SHED_RETRY_AFTER_MS;

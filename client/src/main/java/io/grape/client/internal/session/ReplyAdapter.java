@@ -1,5 +1,6 @@
 package io.grape.client.internal.session;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
@@ -170,6 +171,7 @@ final class ReplyAdapter implements MessageHandler {
     private void onError(DirectBuffer buffer, int offset) {
         errorReply.wrapAndApplyHeader(buffer, offset, header);
         sessions.recordActivity(errorReply.sessionId(), nowNs);
+        String text = errorReply.text();
         requests.onRejection(
                 new Rejection(
                         errorReply.sessionId(),
@@ -177,7 +179,8 @@ final class ReplyAdapter implements MessageHandler {
                         errorReply.code(),
                         errorReply.retryAfterMs(),
                         errorReply.leaderNodeId(),
-                        errorReply.text()),
+                        ErrorDetails.decode(errorReply),
+                        text),
                 nowNs);
     }
 

@@ -1,6 +1,6 @@
 package io.grape.client.internal.session;
 
-import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.GrapeException;
 import org.agrona.DirectBuffer;
 
 /**
@@ -30,10 +30,9 @@ public interface ReplyHandler {
     /**
      * Called when the request fails or times out.
      *
-     * @param code the error code
-     * @param message human-readable description
+     * @param error the failure
      */
-    void onError(ErrorCode code, String message);
+    void onError(GrapeException error);
 
     /** Called just before {@link #onError} if the request is a write that may have been applied nevertheless. */
     default void onOutcomeUnknown() {}

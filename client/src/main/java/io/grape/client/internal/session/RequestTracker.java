@@ -1,5 +1,6 @@
 package io.grape.client.internal.session;
 
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.sbe.ErrorCode;
@@ -386,7 +387,8 @@ final class RequestTracker implements SessionPool.Listener {
         switch (action) {
             case FAIL -> {
                 boolean isKeyRejected = rejection.code() == ErrorCode.AUTHENTICATION_FAILED;
-                fail(slot, rejection.code(), isKeyRejected ? rejectedKeyMessage(session) : rejection.message());
+                String message = isKeyRejected ? rejectedKeyMessage(session) : rejection.message();
+                fail(slot, new GrapeException(rejection.code(), rejection.details(), message));
             }
             case RETRY_LATER ->
                 scheduleResend(slot, nowNs + RetryPolicy.backoffNs(rejection, slot.backoffs++, slot.isWrite), false);
@@ -481,7 +483,7 @@ final class RequestTracker implements SessionPool.Listener {
 
     private void tick(RequestSlot slot) {
         if (nowNs - slot.deadlineNs >= 0) {
-            fail(slot, ErrorCode.TIMED_OUT, timeoutMessage(slot));
+            fail(slot, timeout(slot));
             return;
         }
         if (!slot.isWrite && slot.isCancelled()) {
@@ -561,6 +563,11 @@ final class RequestTracker implements SessionPool.Listener {
     }
 
     void fail(RequestSlot slot, ErrorCode code, String message) {
+        fail(slot, new GrapeException(code, message));
+    }
+
+    private void fail(RequestSlot slot, GrapeException error) {
+        ErrorCode code = error.code();
         ReplyHandler handler = slot.requireHandler();
         if (slot.isUnsentWrite) {
             unsentWrites.remove(slot);
@@ -572,12 +579,12 @@ final class RequestTracker implements SessionPool.Listener {
         finish(slot);
         if (isOutcomeUnknown && !RetryPolicy.leavesOutcomeOpen(code)) {
             // A leader checks keys, quotas and capacity before the log, and therefore before deduplication.
-            handler.onError(
+            handler.onError(new GrapeException(
                     ErrorCode.OUTCOME_UNKNOWN,
                     "the write may have been applied, because an earlier attempt received no response;"
-                            + " the last attempt failed with " + code + ": " + message);
+                            + " the last attempt failed with " + code + ": " + error.getMessage()));
         } else {
-            handler.onError(code, message);
+            handler.onError(error);
         }
     }
 
@@ -636,15 +643,22 @@ final class RequestTracker implements SessionPool.Listener {
                 + "; split it into smaller requests";
     }
 
-    private String timeoutMessage(RequestSlot slot) {
-        StringBuilder message = new StringBuilder(160);
+    private GrapeException timeout(RequestSlot slot) {
         boolean isOutcomeUnknown = slot.isUncertain || slot.state == RequestSlot.State.SENT;
+        if (slot.isWrite && !isOutcomeUnknown) {
+            return new UnappliedWriteTimeout(
+                    timeoutMessage(slot, "; the write was not applied"),
+                    timeoutMessage(slot, "; this part was not applied"));
+        }
+        return new GrapeException(
+                ErrorCode.TIMED_OUT, timeoutMessage(slot, slot.isWrite ? "; the outcome is unknown" : ""));
+    }
+
+    private String timeoutMessage(RequestSlot slot, String outcome) {
+        StringBuilder message = new StringBuilder(160);
         message.append(slot.target >= 0 ? "no response from node " + slot.target : "no response")
                 .append(" within the deadline");
-        message.append(" after ").append(slot.attempts).append(" attempts");
-        if (slot.isWrite) {
-            message.append(isOutcomeUnknown ? "; the outcome is unknown" : "; the write was not applied");
-        }
+        message.append(" after ").append(slot.attempts).append(" attempts").append(outcome);
         if (slot.target == RequestSlot.LEADER && sessions.leader(slot.groupId) == null) {
             message.append("; group ").append(slot.groupId).append(" has no reachable leader");
         }

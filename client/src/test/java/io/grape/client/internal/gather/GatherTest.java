@@ -7,6 +7,7 @@ import io.grape.client.ReplyFrames;
 import io.grape.client.callback.HitCursor;
 import io.grape.client.callback.PointCursor;
 import io.grape.client.internal.session.ReplyHandler;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
@@ -46,8 +47,8 @@ class GatherTest {
         }
 
         @Override
-        public void onError(ErrorCode code, String message) {
-            events.add(code + " " + message);
+        public void onError(GrapeException error) {
+            events.add(error.code() + " " + error.getMessage());
         }
     };
 
@@ -194,7 +195,7 @@ class GatherTest {
     void partialWriteFailureReportsCommittedGroups() {
         WriteGather gather = new WriteGather(target).reset(3);
         deliver(gather, 0, WriteReplyDecoder.TEMPLATE_ID, ReplyFrames.write(1, 1, 7, 2, false));
-        gather.part(1).onError(ErrorCode.VERSION_MISMATCH, "rejected");
+        gather.part(1).onError(new GrapeException(ErrorCode.VERSION_MISMATCH, "rejected"));
         assertThat(events).containsExactly("part 0:7");
         deliver(gather, 2, WriteReplyDecoder.TEMPLATE_ID, ReplyFrames.write(1, 1, 8, 2, false));
         assertThat(events)
@@ -216,8 +217,8 @@ class GatherTest {
                     }
 
                     @Override
-                    public void onError(ErrorCode code, String message) {
-                        target.onError(code, message);
+                    public void onError(GrapeException error) {
+                        target.onError(error);
                     }
                 })
                 .reset(2);
@@ -244,7 +245,7 @@ class GatherTest {
     void reusedGatherForgetsEarlierFailureAndPoints() {
         GetGather gather = new GetGather(target).reset(new int[] {2, 1, 2}, 3, new int[] {1, 2}, 2);
         deliver(gather, 1, GetReplyDecoder.TEMPLATE_ID, ReplyFrames.get(1, 1, new long[] {4, 8}, 2));
-        gather.part(0).onError(ErrorCode.NOT_OWNER, "moved");
+        gather.part(0).onError(new GrapeException(ErrorCode.NOT_OWNER, "moved"));
 
         gather.reset(new int[] {3, 1, 2}, 1, new int[] {3, 2}, 1);
         deliver(gather, 0, GetReplyDecoder.TEMPLATE_ID, ReplyFrames.get(1, 1, new long[] {2}, 2));

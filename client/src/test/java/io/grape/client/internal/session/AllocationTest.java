@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.grape.client.ReplyFrames;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SessionConnectDecoder;
@@ -94,8 +95,8 @@ class AllocationTest {
         }
 
         @Override
-        public void onError(ErrorCode code, String message) {
-            throw new AssertionError(code + " " + message);
+        public void onError(GrapeException error) {
+            throw new AssertionError(error.code() + " " + error.getMessage());
         }
     }
 

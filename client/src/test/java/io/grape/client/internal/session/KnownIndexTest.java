@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ReplyFrames;
 import io.grape.client.Request;
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
@@ -135,7 +136,13 @@ class KnownIndexTest {
         client.sessions.onLeaderHint(owner, cluster.leader, cluster.term);
         cluster.contents.clear();
         Rejection rejection = new Rejection(
-                slot.attemptSessionId, slot.correlationId, ErrorCode.NOT_OWNER, 5, -1, "rejected: NOT_OWNER");
+                slot.attemptSessionId,
+                slot.correlationId,
+                ErrorCode.NOT_OWNER,
+                5,
+                -1,
+                ErrorDetails.NONE,
+                "rejected: NOT_OWNER");
         client.requests.onRejection(rejection, cluster.nowNs);
         client.run(20 * MS);
         assertThat(slot.groupId).isEqualTo(owner);
@@ -158,7 +165,8 @@ class KnownIndexTest {
         client.run(MS);
         RequestSlot slot = client.window.get(1);
         int firstGroup = slot.groupId;
-        Rejection delayed = new Rejection(slot.attemptSessionId, slot.correlationId, ErrorCode.NOT_OWNER, 5, -1, "");
+        Rejection delayed = new Rejection(
+                slot.attemptSessionId, slot.correlationId, ErrorCode.NOT_OWNER, 5, -1, ErrorDetails.NONE, "");
         client.requests.onSessionOpened(client.sessions.firstOpen());
         client.run(MS);
         assertThat(slot.attempts).isEqualTo(2);
@@ -218,7 +226,8 @@ class KnownIndexTest {
 
     private void reject(RequestSlot slot, ErrorCode code) {
         client.requests.onRejection(
-                new Rejection(slot.attemptSessionId, slot.correlationId, code, 5, -1, "rejected: " + code),
+                new Rejection(
+                        slot.attemptSessionId, slot.correlationId, code, 5, -1, ErrorDetails.NONE, "rejected: " + code),
                 cluster.nowNs);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ReplyFrames;
 import io.grape.client.Request;
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
@@ -80,7 +81,14 @@ class RequestTrackerTest {
 
     private void reject(RequestSlot slot, ErrorCode code, int retryAfterMs) {
         client.requests.onRejection(
-                new Rejection(slot.attemptSessionId, slot.correlationId, code, retryAfterMs, -1, "rejected: " + code),
+                new Rejection(
+                        slot.attemptSessionId,
+                        slot.correlationId,
+                        code,
+                        retryAfterMs,
+                        -1,
+                        ErrorDetails.NONE,
+                        "rejected: " + code),
                 cluster.nowNs);
     }
 
@@ -215,7 +223,14 @@ class RequestTrackerTest {
         cluster.faultRates = SimulatedCluster.FaultRates.NONE;
         RequestSlot slot = client.window.get(1);
         client.requests.onRejection(
-                new Rejection(slot.attemptSessionId, slot.correlationId, ErrorCode.NOT_FINITE, -1, -1, "a NaN"),
+                new Rejection(
+                        slot.attemptSessionId,
+                        slot.correlationId,
+                        ErrorCode.NOT_FINITE,
+                        -1,
+                        -1,
+                        ErrorDetails.NONE,
+                        "a NaN"),
                 cluster.nowNs);
         assertThat(write.code).isEqualTo(ErrorCode.NOT_FINITE);
         assertThat(write.text).isEqualTo("a NaN");
@@ -229,7 +244,14 @@ class RequestTrackerTest {
         client.run(MS);
         RequestSlot slot = client.window.get(1);
         client.requests.onRejection(
-                new Rejection(slot.attemptSessionId + 1, slot.correlationId, ErrorCode.NOT_FINITE, -1, -1, ""),
+                new Rejection(
+                        slot.attemptSessionId + 1,
+                        slot.correlationId,
+                        ErrorCode.NOT_FINITE,
+                        -1,
+                        -1,
+                        ErrorDetails.NONE,
+                        ""),
                 cluster.nowNs);
         client.requests.onRejection(
                 new Rejection(
@@ -238,6 +260,7 @@ class RequestTrackerTest {
                         ErrorCode.NOT_FINITE,
                         -1,
                         -1,
+                        ErrorDetails.NONE,
                         ""),
                 cluster.nowNs);
         assertThat(write.isDone()).isFalse();
@@ -254,7 +277,14 @@ class RequestTrackerTest {
         cluster.elect(3);
         RequestSlot slot = client.window.get(1);
         client.requests.onRejection(
-                new Rejection(slot.attemptSessionId, slot.correlationId, ErrorCode.NODE_STOPPING, 1000, -1, ""),
+                new Rejection(
+                        slot.attemptSessionId,
+                        slot.correlationId,
+                        ErrorCode.NODE_STOPPING,
+                        1000,
+                        -1,
+                        ErrorDetails.NONE,
+                        ""),
                 cluster.nowNs);
         assertThat(client.leader.nodeId()).isEqualTo(LeaderTracker.UNKNOWN);
         client.run(200 * MS);
@@ -272,7 +302,9 @@ class RequestTrackerTest {
         RequestSlot slot = client.window.get(1);
         long oldSessionId = slot.attemptSessionId;
         client.requests.onRejection(
-                new Rejection(oldSessionId, slot.correlationId, ErrorCode.SESSION_UNKNOWN, -1, -1, ""), cluster.nowNs);
+                new Rejection(
+                        oldSessionId, slot.correlationId, ErrorCode.SESSION_UNKNOWN, -1, -1, ErrorDetails.NONE, ""),
+                cluster.nowNs);
         client.run(20 * MS);
         assertThat(write.isSuccess()).isTrue();
         assertThat(lastRequest().sessionId()).isNotEqualTo(oldSessionId);

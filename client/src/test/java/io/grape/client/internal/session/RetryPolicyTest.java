@@ -3,6 +3,7 @@ package io.grape.client.internal.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.RetryAdvice;
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.sbe.ErrorCode;
 import java.util.EnumSet;
 import java.util.Set;
@@ -36,7 +37,7 @@ class RetryPolicyTest {
 
     @Test
     void backpressureBackoffGrowsExponentiallyUpToCap() {
-        Rejection rejection = new Rejection(1, 2, ErrorCode.BACK_PRESSURE, 10, -1, "");
+        Rejection rejection = new Rejection(1, 2, ErrorCode.BACK_PRESSURE, 10, -1, ErrorDetails.NONE, "");
         assertThat(RetryPolicy.backoffNs(rejection, 0, true)).isEqualTo(10_000_000);
         assertThat(RetryPolicy.backoffNs(rejection, 2, true)).isEqualTo(40_000_000);
         assertThat(RetryPolicy.backoffNs(rejection, 9, true)).isEqualTo(80_000_000);
@@ -44,7 +45,7 @@ class RetryPolicyTest {
 
     @Test
     void migrationBackoffStartsSmallAndHasHigherCapForWrites() {
-        Rejection rejection = new Rejection(1, 2, ErrorCode.MIGRATING, 50, -1, "");
+        Rejection rejection = new Rejection(1, 2, ErrorCode.MIGRATING, 50, -1, ErrorDetails.NONE, "");
         assertThat(RetryPolicy.backoffNs(rejection, 0, true)).isEqualTo(2_000_000);
         assertThat(RetryPolicy.backoffNs(rejection, 3, true)).isEqualTo(16_000_000);
         assertThat(RetryPolicy.backoffNs(rejection, 9, true))

@@ -1,5 +1,6 @@
 package io.grape.client.internal.session;
 
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
@@ -36,10 +37,10 @@ final class SimulatedClient {
         }
 
         @Override
-        public void onError(ErrorCode errorCode, String errorMessage) {
+        public void onError(GrapeException error) {
             completions++;
-            code = errorCode;
-            text = errorMessage;
+            code = error.code();
+            text = error.getMessage();
             onOutcome.run();
         }
 

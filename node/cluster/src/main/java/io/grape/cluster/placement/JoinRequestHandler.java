@@ -117,12 +117,7 @@ public final class JoinRequestHandler {
         Optional<MemberConfig> joined = memberAt(endpoint);
         if (joined.isEmpty()) {
             // A concurrent request took the id, so the client must try again.
-            replies.rejected(
-                    requester.sessionId(),
-                    requester.correlationId(),
-                    ErrorCode.BACK_PRESSURE,
-                    -1,
-                    BackPressure.CLUSTER_CHANGE.message());
+            replies.rejected(requester.sessionId(), requester.correlationId(), BackPressure.CLUSTER_CHANGE.error());
             return;
         }
         // The node replays the metadata log from the initial table, so it needs the id of every initial member.

@@ -1,9 +1,11 @@
 package io.grape.gateway.core;
 
 import io.grape.client.collection.UpdateException;
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.model.strict.RateErrors;
+import io.grape.codecs.sbe.ErrorReason;
+import io.grape.model.schema.StrictMode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,16 +16,18 @@ public final class ApiException extends RuntimeException {
 
     private final int status;
     private final int retryAfterSeconds;
+    private final String grpcMessage;
 
     /** Creates a failure with an HTTP status and the complete message for the client. */
     public ApiException(int status, String message) {
-        this(status, message, status == 429 ? 1 : 0);
+        this(status, message, message, status == 429 ? 1 : 0);
     }
 
-    private ApiException(int status, String message, int retryAfterSeconds) {
+    private ApiException(int status, String message, String grpcMessage, int retryAfterSeconds) {
         super(message, null, false, false);
         this.retryAfterSeconds = retryAfterSeconds;
         this.status = status;
+        this.grpcMessage = grpcMessage;
     }
 
     /** Returns the failure of a Qdrant operation that Grape lacks, with advice on what to use instead. */
@@ -39,15 +43,17 @@ public final class ApiException extends RuntimeException {
         if (!(failure instanceof GrapeException error)) {
             return internal(failure);
         }
-        String text = String.valueOf(error.getMessage());
+        String text = error.getMessage();
+        ErrorDetails details = error.details();
         if (error instanceof UpdateException update && isPartialBecauseOfANode(update)) {
             return unavailable(text);
         }
         return switch (error.code()) {
-            case MALFORMED_REQUEST -> new ApiException(400, "Format error in JSON body: " + text);
-            case VALIDATION_FAILED -> new ApiException(422, "Validation error in JSON body: " + text);
-            case UNKNOWN_VECTOR -> new ApiException(400, "Wrong input: " + ErrorPhrases.unknownVector(text));
-            case DIMENSION_MISMATCH -> new ApiException(400, "Wrong input: " + ErrorPhrases.wrongDimension(text));
+            case MALFORMED_REQUEST -> inBody(400, "Format", text);
+            case VALIDATION_FAILED -> inBody(422, "Validation", text);
+            case UNKNOWN_VECTOR -> new ApiException(400, "Wrong input: " + ErrorPhrases.unknownVector(details, text));
+            case DIMENSION_MISMATCH ->
+                new ApiException(400, "Wrong input: " + ErrorPhrases.wrongDimension(details, text));
             case NOT_FINITE, PAYLOAD_TOO_LARGE, PAYLOAD_CONFLICT -> new ApiException(400, "Wrong input: " + text);
             case BAD_REQUEST,
                     INVALID_K,
@@ -66,19 +72,21 @@ public final class ApiException extends RuntimeException {
                     NODE_NOT_EMPTY -> new ApiException(400, "Bad request: " + text);
             case AUTHENTICATION_FAILED -> new ApiException(401, text);
             case FORBIDDEN -> new ApiException(403, "Forbidden: " + text);
-            case UNKNOWN_COLLECTION -> new ApiException(404, "Not found: " + ErrorPhrases.unknownCollection(text));
-            case UNKNOWN_POINT -> new ApiException(404, "Not found: " + ErrorPhrases.unknownPoint(text));
+            case UNKNOWN_COLLECTION ->
+                new ApiException(404, "Not found: " + ErrorPhrases.unknownCollection(details, text));
+            case UNKNOWN_POINT -> new ApiException(404, "Not found: " + ErrorPhrases.unknownPoint(details, text));
             // Qdrant answers 404 only if both a target and its fallback are missing.
             case UNKNOWN_SHARD_KEY ->
-                text.startsWith("Neither ")
+                details.reason() == ErrorReason.NO_FALLBACK
                         ? new ApiException(404, "Not found: " + text)
                         : new ApiException(400, "Bad request: " + text);
             case TIMED_OUT -> new ApiException(408, "Timeout: " + text);
             case COLLECTION_EXISTS ->
                 new ApiException(
-                        ErrorPhrases.isUsedByAlias(text) ? 400 : 409, "Wrong input: " + ErrorPhrases.nameInUse(text));
+                        details.reason() == ErrorReason.NAME_IS_ALIAS ? 400 : 409,
+                        "Wrong input: " + ErrorPhrases.nameInUse(details, text));
             case VERSION_MISMATCH -> new ApiException(412, "Precondition failed: " + text);
-            case BACK_PRESSURE, SESSION_LIMIT, SEQUENCE_OUT_OF_WINDOW, RATE_LIMITED -> tooManyRequests(error, text);
+            case BACK_PRESSURE, SESSION_LIMIT, SEQUENCE_OUT_OF_WINDOW, RATE_LIMITED -> tooManyRequests(error);
             case NOT_LEADER,
                     NO_QUORUM,
                     NOT_OWNER,
@@ -99,11 +107,15 @@ public final class ApiException extends RuntimeException {
         };
     }
 
-    private static ApiException tooManyRequests(GrapeException error, String text) {
-        int seconds = error.code() == ErrorCode.RATE_LIMITED
-                ? RateErrors.retryAfterSeconds(error).orElse(0)
-                : 1;
-        return new ApiException(429, "Rate limiting exceeded: " + text, seconds);
+    private static ApiException inBody(int status, String kind, String text) {
+        return new ApiException(status, kind + " error in JSON body: " + text, kind + " error in body: " + text, 0);
+    }
+
+    private static ApiException tooManyRequests(GrapeException error) {
+        int delayMs = Math.max(0, error.details().retryAfterMs());
+        int seconds = error.code() == ErrorCode.RATE_LIMITED ? Math.ceilDiv(delayMs, 1000) : 1;
+        String message = "Rate limiting exceeded: " + error.getMessage();
+        return new ApiException(429, message, message, seconds);
     }
 
     /** A 4xx would blame the request, and clients would assume that nothing was written or repeat all of it. */
@@ -112,7 +124,8 @@ public final class ApiException extends RuntimeException {
                 && switch (update.code()) {
                     case AUTHENTICATION_FAILED, FORBIDDEN, UNSUPPORTED_VERSION -> true;
                     case BACK_PRESSURE, SESSION_LIMIT, SEQUENCE_OUT_OF_WINDOW, RATE_LIMITED -> true;
-                    case STRICT_MODE_VIOLATION -> !ErrorPhrases.isTextTooLong(String.valueOf(update.getMessage()));
+                    // A text with too many tokens is the only fault of the request that the client cannot find itself.
+                    case STRICT_MODE_VIOLATION -> !update.details().subject().equals(StrictMode.MAX_LENGTH);
                     default -> false;
                 };
     }
@@ -134,6 +147,11 @@ public final class ApiException extends RuntimeException {
     /** Returns the seconds after which a client should repeat the request, or 0 to give no such advice. */
     public int retryAfterSeconds() {
         return retryAfterSeconds;
+    }
+
+    /** Returns the message for a gRPC client, which has not sent JSON. */
+    public String grpcMessage() {
+        return grpcMessage;
     }
 
     /** Returns the name of the gRPC status code. */

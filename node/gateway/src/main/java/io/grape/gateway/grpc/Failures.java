@@ -27,11 +27,10 @@ final class Failures {
         if (error.retryAfterSeconds() > 0) {
             trailers.put(RETRY_AFTER, Integer.toString(error.retryAfterSeconds()));
         }
-        String text = String.valueOf(error.getMessage()).replace(" in JSON body:", " in body:");
         call.close(
                 Status.Code.valueOf(error.grpcCode())
                         .toStatus()
-                        .withDescription(Ascii.truncate(text, MAX_DESCRIPTION_CHARS, "...")),
+                        .withDescription(Ascii.truncate(error.grpcMessage(), MAX_DESCRIPTION_CHARS, "...")),
                 trailers);
     }
 }

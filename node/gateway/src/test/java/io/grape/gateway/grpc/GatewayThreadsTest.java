@@ -8,7 +8,7 @@ import io.grape.client.callback.HitCursor;
 import io.grape.client.callback.SearchCallback;
 import io.grape.client.callback.WriteCallback;
 import io.grape.client.collection.Consistency;
-import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.GrapeException;
 import io.grape.gateway.Gateway;
 import io.grape.gateway.TestCluster;
 import io.grape.gateway.core.GatewaySettings;
@@ -90,8 +90,8 @@ class GatewayThreadsTest {
         }
 
         @Override
-        public void onError(ErrorCode code, String message) {
-            received.add(message);
+        public void onError(GrapeException error) {
+            received.add(error.getMessage());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.grape.query.filter;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
@@ -102,6 +103,8 @@ public final class KeyedRows {
     /** Returns the error for a request under a key that does not exist. */
     public static GrapeException unknownKey(ShardKey key) {
         return new GrapeException(
-                ErrorCode.UNKNOWN_SHARD_KEY, "Shard key " + key + " not found; check the key or create it first");
+                ErrorCode.UNKNOWN_SHARD_KEY,
+                ErrorDetails.about(key.toString()),
+                "Shard key " + key + " not found; check the key or create it first");
     }
 }

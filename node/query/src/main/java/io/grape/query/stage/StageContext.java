@@ -1,8 +1,6 @@
 package io.grape.query.stage;
 
 import io.grape.codecs.BackPressure;
-import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
@@ -89,10 +87,8 @@ public record StageContext(
                 return column;
             }
         }
-        throw new GrapeException(
-                ErrorCode.BACK_PRESSURE,
-                BackPressure.CATALOG_CHANGE.message(
-                        "vector " + Checks.quote(vector.name()) + " is being added or dropped; retry the request"));
+        throw BackPressure.CATALOG_CHANGE.error(
+                "vector " + Checks.quote(vector.name()) + " is being added or dropped; retry the request");
     }
 
     void requireIndex(String operation, PayloadPath path, IndexType... types) {

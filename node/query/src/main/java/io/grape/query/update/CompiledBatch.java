@@ -1,5 +1,6 @@
 package io.grape.query.update;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
@@ -353,6 +354,7 @@ public final class CompiledBatch {
         if (draft.version() != expected) {
             throw new GrapeException(
                     ErrorCode.VERSION_MISMATCH,
+                    ErrorDetails.about(draft.callerId().toString()).withValues(expected, draft.version()),
                     draft + (draft.exists() ? " has version " + draft.version() : " does not exist")
                             + ", but the operation expects "
                             + (expected == PointDraft.ABSENT ? "a new point" : "version " + expected)
@@ -426,6 +428,7 @@ public final class CompiledBatch {
         if (!draft.exists()) {
             throw new GrapeException(
                     ErrorCode.UNKNOWN_POINT,
+                    ErrorDetails.about(draft.callerId().toString()),
                     draft
                             + " does not exist; upsert it first, or select the ids with a filter to ignore missing points");
         }

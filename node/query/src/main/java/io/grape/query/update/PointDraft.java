@@ -345,11 +345,21 @@ public final class PointDraft {
         return scratch.putPayload(payload);
     }
 
+    /** Returns the id by which callers know the point. */
+    PointId callerId() {
+        return hasKeyedId() ? keyedIdentity().id() : id;
+    }
+
+    private boolean hasKeyedId() {
+        return sharding != Sharding.BY_ID && !StoredIds.isKeyRecord(id.high());
+    }
+
+    private KeyedId keyedIdentity() {
+        return identity != null ? identity : KeyedRows.identity(view, row, scratch);
+    }
+
     @Override
     public String toString() {
-        if (sharding == Sharding.BY_ID || StoredIds.isKeyRecord(id.high())) {
-            return "point " + id;
-        }
-        return "point " + (identity != null ? identity : KeyedRows.identity(view, row, scratch));
+        return "point " + (hasKeyedId() ? keyedIdentity() : id);
     }
 }

@@ -69,7 +69,7 @@ final class InlineHandlers {
                 if (code == ErrorCode.OK) {
                     replies.written(sessionId, correlationId, 0, 1, false);
                 } else if (code == ErrorCode.BACK_PRESSURE) {
-                    replies.rejected(sessionId, correlationId, code, -1, BackPressure.CLUSTER_CHANGE.message());
+                    replies.rejected(sessionId, correlationId, BackPressure.CLUSTER_CHANGE.error());
                 } else if (isAbort && code == ErrorCode.INVALID_CONFIGURATION) {
                     String text = "shard " + shard
                             + " has no uncommitted migration to abort; to undo a committed one, move the shard back";

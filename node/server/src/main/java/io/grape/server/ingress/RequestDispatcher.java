@@ -299,7 +299,7 @@ final class RequestDispatcher {
             routingMetrics.record(code);
         }
         if (code != ErrorCode.OK) {
-            reject(sessionId, correlationId, group, code, request.rejectionMessage(code, ErrorMessages.text(code)));
+            replies.rejected(request, code, group == null ? -1 : group.status().leaderNodeId());
         }
         return code == ErrorCode.OK;
     }
@@ -380,9 +380,7 @@ final class RequestDispatcher {
                 return request.reject(ErrorCode.UNSUPPORTED_VERSION, text + "upgrade or remove nodes " + older);
             }
         }
-        return request.reject(
-                ErrorCode.BACK_PRESSURE,
-                BackPressure.CLUSTER_CHANGE.message(text + "retry once every member has started"));
+        return request.reject(BackPressure.CLUSTER_CHANGE.error(text + "retry once every member has started"));
     }
 
     private final class ScanHost implements ScanQueue.Host {

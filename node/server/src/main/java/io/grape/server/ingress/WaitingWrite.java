@@ -50,7 +50,7 @@ final class WaitingWrite {
             task.run();
             return ErrorCode.OK;
         } catch (GrapeException rejection) {
-            return request.reject(rejection.code(), String.valueOf(rejection.getMessage()));
+            return request.reject(rejection);
         } catch (RuntimeException | StackOverflowError bug) {
             LOG.error("Update could not be validated and was rejected: group={}", group.groupId(), bug);
             return request.reject(ErrorCode.INTERNAL, "cannot validate the operations: " + bug);

@@ -40,7 +40,8 @@ public final class ErrorMessages {
             case SESSION_EXPIRED ->
                 "the client's deduplication state has expired, so the outcome of this write is unknown; "
                         + "read the points to check it (later writes are accepted)";
-            case VERSION_MISMATCH -> "a point does not have the expected version; the batch was not applied";
+            case VERSION_MISMATCH ->
+                "a point does not have the expected version; read it again and use its current version";
             case UNKNOWN_POINT -> "a listed point does not exist; upsert it first";
             case PAYLOAD_CONFLICT -> "a stored value has the wrong type or would overflow; set it first";
             case COMPACTED ->

@@ -1,12 +1,14 @@
 package io.grape.server.session;
 
 import io.grape.codecs.BackPressure;
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ErrorReason;
 import io.grape.codecs.sbe.ErrorReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.PinReplyEncoder;
@@ -140,7 +142,7 @@ public final class ReplyPublisher implements ResponseSender {
     @Override
     public void rejected(long sessionId, long correlationId, GrapeException reason) {
         String space = disk != null && reason.code() == ErrorCode.STORAGE_FULL ? "; " + disk.describe() : "";
-        rejected(sessionId, correlationId, reason.code(), -1, reason.getMessage() + space);
+        rejected(sessionId, correlationId, reason.code(), -1, reason.details(), reason.getMessage() + space);
     }
 
     @Override
@@ -150,8 +152,14 @@ public final class ReplyPublisher implements ResponseSender {
 
     @Override
     public void rejected(RequestView request, ErrorCode code) {
+        rejected(request, code, -1);
+    }
+
+    /** Sends the rejection that is recorded on a request, with a leader hint or -1. */
+    public void rejected(RequestView request, ErrorCode code, int leaderNodeId) {
         String text = request.rejectionMessage(code, ErrorMessages.text(code));
-        rejected(request.sessionId(), request.correlationId(), code, -1, text);
+        rejected(
+                request.sessionId(), request.correlationId(), code, leaderNodeId, request.rejectionDetails(code), text);
     }
 
     /**
@@ -162,28 +170,36 @@ public final class ReplyPublisher implements ResponseSender {
      */
     @Override
     public void rejected(long sessionId, long correlationId, ErrorCode code, int leaderNodeId, String text) {
-        rejected(
-                sessionId,
-                correlationId,
-                code,
-                ErrorMessages.retryAfterMs(code),
-                leaderNodeId,
-                NO_POINT,
-                NO_VERSION,
-                text);
+        rejected(sessionId, correlationId, code, leaderNodeId, ErrorDetails.NONE, text);
+    }
+
+    /** Sends an error response with details. Only a rate limit has a delay of its own; others follow from the code. */
+    public void rejected(
+            long sessionId, long correlationId, ErrorCode code, int leaderNodeId, ErrorDetails details, String text) {
+        int retryAfterMs = code == ErrorCode.RATE_LIMITED ? details.retryAfterMs() : ErrorMessages.retryAfterMs(code);
+        rejected(sessionId, correlationId, code, retryAfterMs, leaderNodeId, NO_POINT, NO_VERSION, details, text);
     }
 
     @Override
     public void shed(long sessionId, long correlationId, String text) {
         int retryAfterMs = MessageLimits.SHED_RETRY_AFTER_MS;
-        rejected(sessionId, correlationId, ErrorCode.BACK_PRESSURE, retryAfterMs, -1, NO_POINT, NO_VERSION, text);
+        rejected(
+                sessionId,
+                correlationId,
+                ErrorCode.BACK_PRESSURE,
+                retryAfterMs,
+                -1,
+                NO_POINT,
+                NO_VERSION,
+                BackPressure.OVERLOAD.details(),
+                text);
     }
 
     @Override
     public void versionMismatch(long sessionId, long correlationId, int point, long currentVersion) {
         String actualState = currentVersion < 0 ? "does not exist" : "has version " + currentVersion;
         String text = "version check failed: the point at batch index " + point + " " + actualState
-                + "; the batch was not applied; read the point again and use its current version";
+                + "; read the point again and use its current version";
         rejected(
                 sessionId,
                 correlationId,
@@ -192,6 +208,7 @@ public final class ReplyPublisher implements ResponseSender {
                 -1,
                 point,
                 currentVersion,
+                ErrorDetails.NONE,
                 text);
     }
 
@@ -203,6 +220,7 @@ public final class ReplyPublisher implements ResponseSender {
             int leaderNodeId,
             int point,
             long currentVersion,
+            ErrorDetails details,
             String text) {
         Session session = sessions.find(sessionId);
         if (session == null) {
@@ -210,11 +228,11 @@ public final class ReplyPublisher implements ResponseSender {
         }
         recorder.rejected(sessionId, correlationId, code);
         if (code == ErrorCode.BACK_PRESSURE) {
-            recorder.backPressured(BackPressure.of(text));
+            recorder.backPressured(BackPressure.of(details.reason()));
         }
         session.audit().onReply(correlationId, code, text);
-        // The details of corruption can describe other collections and the host.
-        boolean hidesDetails = (code == ErrorCode.QUARANTINED || code == ErrorCode.DATA_CORRUPT)
+        // A report of corruption can describe other collections and the host.
+        boolean hidesText = (code == ErrorCode.QUARANTINED || code == ErrorCode.DATA_CORRUPT)
                 && principal(sessionId).isScoped();
         errorReply
                 .wrapAndApplyHeader(buffer, 0, header)
@@ -226,8 +244,15 @@ public final class ReplyPublisher implements ResponseSender {
                 .tableEpoch(code == ErrorCode.NOT_OWNER ? tableEpoch.getAsLong() : 0)
                 .point(point)
                 .currentVersion(currentVersion)
-                .text(hidesDetails ? DamagedPoints.withoutFile(text).orElse(ErrorMessages.text(code)) : text);
+                .text(hidesText ? scopedText(code, details) : text);
+        details.encode(errorReply);
         offer(session, buffer, MessageHeaderEncoder.ENCODED_LENGTH + errorReply.encodedLength());
+    }
+
+    private static String scopedText(ErrorCode code, ErrorDetails details) {
+        return details.reason() == ErrorReason.DAMAGED_POINT
+                ? DamagedPoints.withoutCause(details.subject())
+                : ErrorMessages.text(code);
     }
 
     /**
@@ -240,7 +265,13 @@ public final class ReplyPublisher implements ResponseSender {
         long correlationId = message.getLong(CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         SendOutcome outcome = offerResult(sessionId, message, length);
         if (outcome == SendOutcome.BACK_PRESSURED) {
-            rejected(sessionId, correlationId, ErrorCode.BACK_PRESSURE, -1, BackPressure.SLOW_CLIENT.message());
+            rejected(
+                    sessionId,
+                    correlationId,
+                    ErrorCode.BACK_PRESSURE,
+                    -1,
+                    BackPressure.SLOW_CLIENT.details(),
+                    BackPressure.SLOW_CLIENT.message());
         } else if (outcome == SendOutcome.TOO_LONG) {
             // A retry would fail in the same way, so report an error instead of dropping the reply.
             rejected(sessionId, correlationId, ErrorCode.MESSAGE_TOO_LARGE, -1, responseTooLarge(length));

@@ -22,10 +22,13 @@ class RequestMetricsTest {
     }
 
     @Test
-    void backPressureIsCountedUnderTheCauseInItsMessage() {
+    void backPressureIsCountedUnderTheCauseThatIsItsReason() {
         for (BackPressure cause : BackPressure.values()) {
-            metrics.newRecorder().backPressured(BackPressure.of(cause.message()));
-            metrics.newRecorder().backPressured(BackPressure.of(cause.message("details")));
+            metrics.newRecorder()
+                    .backPressured(BackPressure.of(cause.error().details().reason()));
+            metrics.newRecorder()
+                    .backPressured(
+                            BackPressure.of(cause.error("details").details().reason()));
         }
         assertThat(BackPressure.values())
                 .allSatisfy(cause -> assertThat(Scrape.text(registry))

@@ -80,7 +80,8 @@ final class DamageCheck {
             return ex;
         }
         // The retry finds the new store, or learns that the collection is dropped or the replica quarantined.
-        return new GrapeException(ErrorCode.BACK_PRESSURE, BackPressure.REPLICA_BUSY.message(), ex);
+        return new GrapeException(
+                ErrorCode.BACK_PRESSURE, BackPressure.REPLICA_BUSY.details(), BackPressure.REPLICA_BUSY.message(), ex);
     }
 
     /** Makes the store find damage that nothing has read yet. */

@@ -1,6 +1,7 @@
 package io.grape.store.admission;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.grape.codecs.ErrorDetails;
 import io.grape.model.schema.StrictMode;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -52,9 +53,11 @@ public final class ResidentMemory {
             last = sample;
         }
         if (sample.percent() >= max) {
-            throw StrictMode.violation("Limit exceeded: the node's resident memory is at " + sample.percent()
-                    + " %, and the collection's max_resident_memory_percent is " + max
-                    + "; add memory, or raise the limit");
+            throw StrictMode.violation(
+                    ErrorDetails.about("max_resident_memory_percent").withValues(max, sample.percent()),
+                    "Limit exceeded: the node's resident memory is at " + sample.percent()
+                            + " %, and the collection's max_resident_memory_percent is " + max
+                            + "; add memory, or raise the limit");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.grape.store.admission;
 
 import io.grape.codecs.BackPressure;
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
@@ -14,7 +15,6 @@ import io.grape.model.key.StoredIds;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.StrictMode.Limit;
-import io.grape.model.strict.RateErrors;
 import io.grape.model.strict.StrictRules;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
@@ -127,11 +127,8 @@ final class StrictWrites {
             // Once a part of an update is applied, the others have no name hash. They must wait, or each repetition
             // of the update would spend the new tokens on that part again.
             boolean isLaterPart = request.isChecked() && request.nameHash() == RequestView.ANY_NAME;
-            if (isLaterPart && RateErrors.retryAfterSeconds(limited).isPresent()) {
-                throw new GrapeException(
-                        ErrorCode.BACK_PRESSURE,
-                        BackPressure.RATE_LIMIT.message(String.valueOf(limited.getMessage())),
-                        limited);
+            if (isLaterPart && limited.details().retryAfterMs() >= 0) {
+                throw BackPressure.RATE_LIMIT.error(limited.getMessage());
             }
             throw limited;
         }
@@ -170,9 +167,11 @@ final class StrictWrites {
         long max = mode.limit(quota);
         long used = max == StrictMode.UNLIMITED ? 0 : estimateUsage(collection, quota);
         if (used >= max) {
-            throw StrictMode.violation("Limit exceeded: collection '" + collection.name() + "' has reached its "
-                    + quota.member() + " of " + max + " with an estimated " + used
-                    + "; delete data, or raise the limit");
+            throw StrictMode.violation(
+                    ErrorDetails.about(quota.member()).withValues(max, used),
+                    "Limit exceeded: collection '" + collection.name() + "' has reached its "
+                            + quota.member() + " of " + max + " with an estimated " + used
+                            + "; delete data, or raise the limit");
         }
     }
 

@@ -153,7 +153,7 @@ public final class WriteAdmission {
     }
 
     private static ErrorCode reject(RequestView request, GrapeException rejection) {
-        return request.reject(rejection.code(), String.valueOf(rejection.getMessage()));
+        return request.reject(rejection);
     }
 
     /** The other checks read local state, so a new leader must first apply the entries of earlier terms. */

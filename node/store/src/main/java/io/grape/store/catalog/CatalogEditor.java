@@ -1,8 +1,10 @@
 package io.grape.store.catalog;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.PublishRequest;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ErrorReason;
 import io.grape.model.Checks;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.log.LogDecoder;
@@ -35,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * {@link GrapeException} if the change is not allowed. Deterministic, and not thread-safe.
  */
 public final class CatalogEditor {
+    private static final String CANNOT_CREATE = "cannot create";
+
     /** Maximum size of one encoded definition, and of a request that changes the catalog. */
     public static final int MAX_DEFINITION_BYTES = 1 << 20;
     /** Maximum size of all definitions. A new group receives them in one log entry. */
@@ -83,8 +87,8 @@ public final class CatalogEditor {
                             + describe(existing.schema()) + ", and the request has " + describe(schema)
                             + "; use the same parameters, choose another name, or drop the collection");
         }
-        checkUnused(name, "cannot create");
-        checkCount(name, "cannot create");
+        checkUnused(name, CANNOT_CREATE);
+        checkCount(name, CANNOT_CREATE);
         Checks.range("number of collections ever created", nextCollectionId, 0, ShardHash.BY_KEY_FLAG - 1);
         result = nextCollectionId | (schema.sharding() == Sharding.BY_KEY ? ShardHash.BY_KEY_FLAG : 0);
         put(new CollectionDefinition(result, name, List.of(), schema.version(1), revision));
@@ -207,10 +211,11 @@ public final class CatalogEditor {
                 case AliasAction.Create(String alias, String name) -> {
                     CollectionDescriptor target = base.byName(name);
                     if (target == null || !target.name().equals(name)) {
+                        String hint = "an alias must point at a collection's own name";
                         throw new GrapeException(
                                 ErrorCode.UNKNOWN_COLLECTION,
-                                "collection " + Checks.quote(name)
-                                        + " does not exist; an alias must point at a collection's own name");
+                                ErrorDetails.about(name).withHint(hint),
+                                "collection " + Checks.quote(name) + " does not exist; " + hint);
                     }
                     targets.put(alias, target.id());
                 }
@@ -324,6 +329,7 @@ public final class CatalogEditor {
         if (base.size() >= maxCollections) {
             throw new GrapeException(
                     ErrorCode.COLLECTION_LIMIT,
+                    ErrorDetails.about(name).withValues(maxCollections, base.size()),
                     action + " '" + name + "': the cluster has " + base.size() + " collections and the maximum is "
                             + maxCollections + "; drop a collection or raise limits.max-collections");
         }
@@ -332,12 +338,15 @@ public final class CatalogEditor {
     private void checkUnused(String name, String action) {
         CollectionDescriptor owner = base.byName(name);
         if (owner != null) {
+            boolean isAlias = !owner.name().equals(name);
+            String hint = "choose another name or "
+                    + (isAlias ? "delete that alias of '" + owner.name() + "'" : "drop that collection");
+            var details = ErrorDetails.of(isAlias ? ErrorReason.NAME_IS_ALIAS : ErrorReason.NAME_IS_COLLECTION, name);
+            // With a hint, the gateway replaces the rest of the message by Qdrant's phrase for a failed creation.
             throw new GrapeException(
                     ErrorCode.COLLECTION_EXISTS,
-                    action + " '" + name + "', which already exists; choose another name or "
-                            + (owner.name().equals(name)
-                                    ? "drop that collection"
-                                    : "delete that alias of '" + owner.name() + "'"));
+                    action.equals(CANNOT_CREATE) ? details.withHint(hint) : details,
+                    action + " '" + name + "', which already exists; " + hint);
         }
     }
 

@@ -52,7 +52,7 @@ final class CompactHandler implements ReadHandler {
         boolean isDone = compaction.outcome().isDone();
         if (compaction.outcome().isCompletedExceptionally()) {
             GrapeException failure = (GrapeException) compaction.outcome().exceptionNow();
-            return request.reject(failure.code(), String.valueOf(failure.getMessage()));
+            return request.reject(failure);
         }
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         CompactionReplyEncoder reply = new CompactionReplyEncoder()

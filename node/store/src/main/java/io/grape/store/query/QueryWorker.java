@@ -153,7 +153,7 @@ public final class QueryWorker implements Agent {
 
         private ErrorCode reject(RequestView request, Throwable failure) {
             if (failure instanceof GrapeException rejection) {
-                return request.reject(rejection.code(), String.valueOf(rejection.getMessage()));
+                return request.reject(rejection);
             }
             setup.errors().onError(failure);
             return ErrorCode.INTERNAL;

@@ -1,8 +1,10 @@
 package io.grape.store.recovery;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ErrorReason;
 import io.grape.store.capacity.ClientPressure;
 import io.grape.store.checkpoint.BlockChecksums;
 import io.grape.store.checkpoint.Checkpoint;
@@ -123,6 +125,7 @@ public final class StoredCheckpoints {
         if (Files.exists(dataDirectory.resolve(UNFINISHED_MARKER))) {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT,
+                    ErrorDetails.of(ErrorReason.UNFINISHED_RECOVERY, dataDirectory.toString()),
                     dataDirectory
                             + " contains an incomplete copy: delete it, then run 'grape recover' again. No data was modified");
         }

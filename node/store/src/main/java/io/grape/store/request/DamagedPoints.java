@@ -1,7 +1,9 @@
 package io.grape.store.request;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ErrorReason;
 import io.grape.model.PointId;
 import io.grape.model.schema.Sharding;
 import io.grape.query.filter.KeyedRows;
@@ -25,17 +27,17 @@ public final class DamagedPoints {
 
     /** Returns the error for a request that needs a damaged point of a collection. */
     public static GrapeException error(Collection collection, DamagedPointException damage) {
+        String point = "point " + nameOf(collection, damage) + " in collection '" + collection.name() + "'";
         return new GrapeException(
                 ErrorCode.DATA_CORRUPT,
-                "point " + nameOf(collection, damage) + " in collection '" + collection.name()
-                        + "' is damaged and has no other replica; " + REMEDY + ". Cause: " + damage.getMessage(),
+                ErrorDetails.of(ErrorReason.DAMAGED_POINT, point),
+                withoutCause(point) + ". Cause: " + damage.getMessage(),
                 damage);
     }
 
-    /** Returns the message of an {@link #error} without the path of the file, or nothing for any other message. */
-    public static Optional<String> withoutFile(String message) {
-        int remedy = message.indexOf(REMEDY);
-        return remedy < 0 ? Optional.empty() : Optional.of(message.substring(0, remedy + REMEDY.length()));
+    /** Returns the message for the subject of an {@link #error}, without the cause, which has the path of the file. */
+    public static String withoutCause(String point) {
+        return point + " is damaged and has no other replica; " + REMEDY;
     }
 
     /** Returns the id of the damaged point. */

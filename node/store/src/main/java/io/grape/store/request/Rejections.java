@@ -1,5 +1,6 @@
 package io.grape.store.request;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
@@ -35,17 +36,18 @@ public final class Rejections {
             return ErrorCode.STALE_CATALOG;
         }
         DenseVector vector = collection.denseVector(name);
+        String vectorName = name.getStringWithoutLengthUtf8(0, name.capacity());
         if (vector == null) {
-            String missing = name.capacity() == 0
-                    ? "default vector"
-                    : "vector named " + Checks.quote(name.getStringWithoutLengthUtf8(0, name.capacity()));
+            String missing = vectorName.isEmpty() ? "default vector" : "vector named " + Checks.quote(vectorName);
             return request.reject(
                     ErrorCode.UNKNOWN_VECTOR,
+                    ErrorDetails.about(vectorName),
                     "collection '" + collection.name() + "' has no dense " + missing
                             + "; use a query or update that names a vector of its schema");
         }
         return request.reject(
                 ErrorCode.DIMENSION_MISMATCH,
+                ErrorDetails.about(vectorName).withValues(vector.dimension(), dimension),
                 "the request has vectors of " + dimension + " dimensions, but collection '" + collection.name()
                         + "' expects " + vector.dimension()
                         + "; check that the same embedding model is used for the whole collection");
@@ -55,6 +57,7 @@ public final class Rejections {
     public static ErrorCode invalidK(RequestView request, int k, int maxK) {
         return request.reject(
                 ErrorCode.INVALID_K,
+                ErrorDetails.NONE.withValues(maxK, k),
                 "k is " + k + ", but must be between 1 and " + maxK
                         + (k < 1
                                 ? "; request at least one result"
@@ -71,6 +74,7 @@ public final class Rejections {
         }
         return request.reject(
                 ErrorCode.BATCH_TOO_LARGE,
+                ErrorDetails.NONE.withValues(max, count),
                 actual + ", but the maximum is " + max + "; use smaller batches or raise limits.max-batch-points");
     }
 

@@ -185,6 +185,6 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     }
 
     private static ErrorCode reject(RequestView request, GrapeException cause) {
-        return request.reject(cause.code(), String.valueOf(cause.getMessage()));
+        return request.reject(cause);
     }
 }

@@ -69,7 +69,7 @@ public final class CompactionRequests {
 
     /** Fails every request that has no outcome yet. */
     public synchronized void failAll(FaultException cause) {
-        var failure = new GrapeException(cause.code(), cause.getMessage() + "; free some disk space and retry", cause);
+        var failure = cause.withMessage(cause.getMessage() + "; free some disk space and retry");
         requests.values().forEach(request -> request.outcome().completeExceptionally(failure));
     }
 }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.codecs.GrapeException;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.StrictMode.Limit;
-import io.grape.model.strict.RateErrors;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StrictLimitsTest {
@@ -32,6 +32,10 @@ class StrictLimitsTest {
         assertThatThrownBy(() -> bucket.acquire(tokens, nowNs))
                 .isInstanceOfSatisfying(
                         GrapeException.class,
-                        error -> assertThat(RateErrors.retryAfterSeconds(error)).isEqualTo(seconds));
+                        error -> assertThat(IntStream.of(error.details().retryAfterMs())
+                                        .filter(delayMs -> delayMs >= 0)
+                                        .map(delayMs -> Math.ceilDiv(delayMs, 1000))
+                                        .findAny())
+                                .isEqualTo(seconds));
     }
 }
