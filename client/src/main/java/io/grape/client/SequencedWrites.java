@@ -14,6 +14,7 @@ import io.grape.model.PointId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
 import io.grape.model.log.UpdateBatches;
+import io.grape.model.rules.UpdateRules;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
 import io.grape.shards.ShardTable;
@@ -133,6 +134,7 @@ public final class SequencedWrites {
     private CompletableFuture<WriteResult> update(
             CollectionInfo collection, List<Update> operations, List<PointId> routingIds, long sequence) {
         for (Update operation : operations) {
+            UpdateRules.check(operation);
             Updates.checkSharding(operation, collection.schema());
             Updates.checkVectors(operation, collection.schema());
         }

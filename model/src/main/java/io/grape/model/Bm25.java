@@ -13,18 +13,6 @@ public record Bm25(double k, double b, double averageLength, TextAnalysis analys
     /** The usual parameters, with English stop words and stemming. */
     public static final Bm25 DEFAULT = new Bm25(1.2, 0.75, 256, TextAnalysis.language("english"));
 
-    public Bm25 {
-        boolean isValid = k >= 0
-                && k <= 1000
-                && b >= 0
-                && b <= 1
-                && averageLength >= Float.MIN_NORMAL
-                && Double.isFinite(averageLength);
-        if (!isValid && Validation.isEnabled()) {
-            throw ModelException.invalid("BM25 has k=" + k + ", b=" + b + " and avg_len=" + averageLength
-                    + ", but needs k from 0 to 1000, b from 0 to 1 and a positive avg_len");
-        }
-    }
     /** Returns a copy with the given average document length, in tokens. */
     public Bm25 averageLength(double averageLength) {
         return new Bm25(k, b, averageLength, analysis);

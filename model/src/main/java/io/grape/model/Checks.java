@@ -26,17 +26,6 @@ public final class Checks {
         }
     }
 
-    /** Returns {@code value} as a Long if its type is integral, otherwise as a finite Double. */
-    public static Number longOrDouble(String name, Number value) {
-        if (value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte) {
-            return value.longValue();
-        }
-        if (Validation.isEnabled()) {
-            finite(name, value);
-        }
-        return value.doubleValue();
-    }
-
     /** Returns an immutable copy of {@code values}, after checking that there is at least one. */
     public static <T> List<T> notEmpty(String name, List<T> values) {
         if (values.isEmpty()) {

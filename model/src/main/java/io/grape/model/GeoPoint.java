@@ -12,13 +12,6 @@ import tools.jackson.databind.JsonNode;
 public record GeoPoint(double lat, double lon) {
     private static final double MEAN_EARTH_RADIUS_METERS = 6_371_008.8;
 
-    public GeoPoint {
-        if (!isValid(lat, lon) && Validation.isEnabled()) {
-            throw ModelException.malformed("location has lat=" + lat + " and lon=" + lon
-                    + ", but needs lat from -90 to 90 and lon from -180 to 180");
-        }
-    }
-
     /** Returns the location that a payload value holds, or null if it is not a valid location. */
     public static @Nullable GeoPoint from(JsonNode value) {
         if (!value.path("lat").isNumber() || !value.path("lon").isNumber()) {
@@ -39,7 +32,8 @@ public record GeoPoint(double lat, double lon) {
                 * StrictMath.asin(Math.min(1, Math.sqrt(sinLat * sinLat + cosines * sinLon * sinLon)));
     }
 
-    private static boolean isValid(double lat, double lon) {
+    /** Returns whether both coordinates are within their ranges. */
+    public static boolean isValid(double lat, double lon) {
         return Math.abs(lat) <= 90 && Math.abs(lon) <= 180;
     }
 }

@@ -24,41 +24,33 @@ public record PayloadPath(List<Step> steps) implements Comparable<PayloadPath> {
     /** One step of a path. */
     public sealed interface Step {}
     /** Enters a member of an object. */
-    public record Key(String name) implements Step {
-        public Key {
-            if (Validation.isEnabled() && name.contains("\"")) {
-                throw ModelException.malformed(
-                        "key " + Checks.quote(name) + " of a path must not contain a double quote");
-            }
-        }
-    }
+    public record Key(String name) implements Step {}
+
     /** Enters one element of an array, counted from 0. */
-    public record Index(int index) implements Step {
-        public Index {
-            if (Validation.isEnabled()) {
-                Checks.range("array index", index, 0, 999_999_999);
-            }
-        }
-    }
+    public record Index(int index) implements Step {}
+
     /** Enters every element of an array. */
     public record Each() implements Step {}
 
     public PayloadPath {
         steps = List.copyOf(steps);
-        if (Validation.isEnabled()) {
-            Checks.range("number of steps in a payload path", steps.size(), 1, MAX_STEPS);
-            if (!(steps.get(0) instanceof Key)) {
-                throw ModelException.malformed("a payload path must start with a key, not with an array step");
-            }
-        }
     }
 
-    /** Parses a path. */
+    /** Parses a path of at most {@link #MAX_STEPS} steps. */
     public static PayloadPath parse(String text) {
+        return parse(text, MAX_STEPS);
+    }
+
+    /** Parses a path of any length, such as one from a stored schema. */
+    public static PayloadPath parseStored(String text) {
+        return parse(text, Integer.MAX_VALUE);
+    }
+
+    private static PayloadPath parse(String text, int maxSteps) {
         String dotted = "." + text;
         Matcher matcher = STEP.matcher(dotted);
         List<Step> steps = new ArrayList<>();
-        for (int at = 0; at < dotted.length() && steps.size() <= MAX_STEPS; at = matcher.end()) {
+        for (int at = 0; at < dotted.length() && steps.size() <= maxSteps; at = matcher.end()) {
             if (!matcher.region(at, dotted.length()).lookingAt()) {
                 throw ModelException.malformed("payload path " + Checks.quote(text) + " is invalid at character "
                         + Math.max(1, at) + "; write a.b, a[0] or a[], and put other keys in double quotes");
@@ -70,6 +62,7 @@ public record PayloadPath(List<Step> steps) implements Comparable<PayloadPath> {
                 steps.add(index.isEmpty() ? new Each() : new Index(Integer.parseInt(index)));
             }
         }
+        Checks.range("number of steps in a payload path", steps.size(), 1, maxSteps);
         return new PayloadPath(steps);
     }
 

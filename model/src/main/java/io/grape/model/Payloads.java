@@ -259,7 +259,10 @@ public final class Payloads {
         return false;
     }
 
-    /** Checks that {@code value} holds only JSON types, finite numbers and valid Unicode, within the limits of this class. */
+    /**
+     * Checks that {@code value} holds only JSON types, finite numbers and valid Unicode, within the limits of this class. Apply
+     * checks the payloads that it computes with this method, so it may change only with a feature version.
+     */
     public static void check(JsonNode value) {
         checkContainers(check(value, 1));
     }

@@ -20,9 +20,6 @@ import tools.jackson.databind.node.ObjectNode;
 public record Point(PointId id, Map<String, Vector> vectors, ObjectNode payload) {
     public Point {
         vectors = Checks.sorted(vectors);
-        if (Validation.isEnabled()) {
-            Payloads.check(payload);
-        }
     }
 
     /** Returns a point without vectors or payload. */

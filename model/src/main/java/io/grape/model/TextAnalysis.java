@@ -71,14 +71,6 @@ public record TextAnalysis(
     public TextAnalysis {
         stopwordLanguages = List.copyOf(stopwordLanguages);
         stopwords = List.copyOf(stopwords);
-        if (Validation.isEnabled()) {
-            Checks.range("min_token_len", minTokenLength, 0, Integer.MAX_VALUE);
-            Checks.range("max_token_len", maxTokenLength, Math.max(1, minTokenLength), Integer.MAX_VALUE);
-            stopwordLanguages.forEach(TextAnalysis::checkLanguage);
-            if (stemmer != null) {
-                checkLanguage(stemmer);
-            }
-        }
     }
 
     /** Returns the default analysis with the stop words and stemmer of {@code language}. */
@@ -200,12 +192,5 @@ public record TextAnalysis(
         return Character.isAlphabetic(codePoint)
                 || Character.isDigit(codePoint)
                 || Character.getType(codePoint) == Character.OTHER_NUMBER;
-    }
-
-    private static void checkLanguage(String language) {
-        if (!LANGUAGES.contains(language)) {
-            throw ModelException.badRequest(
-                    "language " + Checks.quote(language) + " is not supported; use one of " + LANGUAGES);
-        }
     }
 }

@@ -7,6 +7,7 @@ import io.grape.model.filter.Filter;
 import io.grape.model.json.FilterCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.query.QueryRequest;
+import io.grape.model.rules.FilterRules;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -173,13 +174,13 @@ class ValuesTest {
                 .getLast();
         assertThat(FilterCodec.decode(Trees.fromCbor(Trees.toCbor(FilterCodec.encode(deep)))))
                 .isEqualTo(deep);
-        assertThatThrownBy(() -> Filter.not(deep)).hasMessageContaining("depth is 65");
-        assertThatThrownBy(() -> Filter.anyOf(Collections.nCopies(10_001, leaf)))
+        assertThatThrownBy(() -> FilterRules.check(Filter.not(deep))).hasMessageContaining("depth is 65");
+        assertThatThrownBy(() -> FilterRules.check(Filter.anyOf(Collections.nCopies(10_001, leaf))))
                 .hasMessageContaining("other than equalities in a filter is 10001");
-        assertThatThrownBy(() -> Filter.anyOf(
-                        Collections.nCopies(250_000, Filter.field("a").eq(1))))
+        assertThatThrownBy(() -> FilterRules.check(Filter.anyOf(
+                        Collections.nCopies(250_000, Filter.field("a").eq(1)))))
                 .hasMessageContaining("conditions in a filter is 250001");
-        assertThatThrownBy(() -> Filter.anyOf(Collections.nCopies(1000, leaf)))
+        assertThatThrownBy(() -> FilterRules.check(Filter.anyOf(Collections.nCopies(1000, leaf))))
                 .hasMessageContaining("values in a filter is 1001000");
         assertThatThrownBy(() -> Stream.iterate(QueryRequest.sample(), QueryRequest::rrf)
                         .limit(66)

@@ -1,13 +1,9 @@
 package io.grape.model.filter;
 
-import io.grape.model.Checks;
-import io.grape.model.Datetimes;
 import io.grape.model.GeoPoint;
-import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
 import io.grape.model.Scalars;
-import io.grape.model.Validation;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -126,50 +122,36 @@ public sealed interface Filter {
     /** All filters match; true if there are none. */
     record And(List<Filter> filters) implements Filter {
         public And {
-            filters = FilterLimits.checkChildren(filters);
+            filters = List.copyOf(filters);
         }
     }
     /** Some filter matches; false if there are none. */
     record Or(List<Filter> filters) implements Filter {
         public Or {
-            filters = FilterLimits.checkChildren(filters);
+            filters = List.copyOf(filters);
         }
     }
     /** The filter does not match. */
-    record Not(Filter filter) implements Filter {
-        public Not {
-            FilterLimits.checkChildren(List.of(filter));
-        }
-    }
+    record Not(Filter filter) implements Filter {}
+
     /** At least {@code count} filters match. */
     record AtLeast(int count, List<Filter> filters) implements Filter {
         public AtLeast {
-            if (Validation.isEnabled()) {
-                Checks.range("min_count", count, 1, Integer.MAX_VALUE);
-            }
-            filters = FilterLimits.checkChildren(filters);
+
+            filters = List.copyOf(filters);
         }
     }
     /** The point's id is listed. */
     record HasId(List<PointId> ids) implements Filter {
         public HasId {
-            if (Validation.isEnabled()) {
-                Checks.range("number of ids in a filter", ids.size(), 0, MAX_VALUES);
-            }
+
             ids = List.copyOf(ids);
         }
     }
     /** The point has the named vector; false for a name that the schema lacks. */
     record HasVector(String name) implements Filter {}
     /** SipHash-2-4 of the id, modulo {@code total}, equals {@code index}. */
-    record Slice(int total, int index) implements Filter {
-        public Slice {
-            if (Validation.isEnabled()) {
-                Checks.range("slice total", total, 1, Integer.MAX_VALUE);
-                Checks.range("slice index", index, 0, total - 1L);
-            }
-        }
-    }
+    record Slice(int total, int index) implements Filter {}
 
     /** A condition on one payload field. */
     sealed interface OnField extends Filter {
@@ -179,9 +161,7 @@ public sealed interface Filter {
     /** Some value equals {@code value}, which is a String, a Boolean or an {@linkplain Scalars#integer integer}. */
     record Match(PayloadPath path, Object value) implements OnField {
         public Match {
-            if (!(value instanceof Boolean)) {
-                value = operand(value);
-            }
+            value = operand(value);
         }
     }
     /** Some value is in {@code values}, which are all Strings or all integers. */
@@ -199,13 +179,8 @@ public sealed interface Filter {
     /** Some string starts with {@code prefix}; case-sensitive. */
     record MatchPrefix(PayloadPath path, String prefix) implements OnField {}
     /** The field contains {@code text}, in the sense of {@code mode}. */
-    record MatchText(PayloadPath path, String text, TextMode mode) implements OnField {
-        public MatchText {
-            if (Validation.isEnabled()) {
-                FilterLimits.checkTextLength(text.length());
-            }
-        }
-    }
+    record MatchText(PayloadPath path, String text, TextMode mode) implements OnField {}
+
     /** How text is matched. A text index on the field changes the meaning. */
     enum TextMode {
         /** All tokens occur; without an index, the text is a substring. */
@@ -218,20 +193,13 @@ public sealed interface Filter {
     /** Some number is within the bounds, compared exactly; see {@link Scalars}. */
     record Range(PayloadPath path, Bounds<Number> bounds) implements OnField {
         public Range {
-            if (Validation.isEnabled()) {
-                bounds.present().forEach(bound -> Checks.finite("range bound", bound));
-            }
+
             bounds = bounds.map(Scalars::canonical);
         }
     }
     /** Some datetime string is within the bounds, of which there is at least one. */
-    record DatetimeRange(PayloadPath path, Bounds<Instant> bounds) implements OnField {
-        public DatetimeRange {
-            if (Validation.isEnabled()) {
-                Checks.notEmpty("datetime range", bounds.present()).forEach(Datetimes::check);
-            }
-        }
-    }
+    record DatetimeRange(PayloadPath path, Bounds<Instant> bounds) implements OnField {}
+
     /** Some value's count is within the bounds: an array's length, 0 if null or missing, otherwise 1. */
     record ValuesCount(PayloadPath path, Bounds<Long> bounds) implements OnField {}
     /** Every value is null or an empty array, or there is none. */
@@ -239,65 +207,29 @@ public sealed interface Filter {
     /** Some value is null or, with {@code inArrays}, is an array that contains null. */
     record IsNull(PayloadPath path, boolean inArrays) implements OnField {}
     /** Some location is strictly inside the circle. */
-    record GeoRadius(PayloadPath path, GeoPoint center, double radiusMeters) implements OnField {
-        public GeoRadius {
-            if (Validation.isEnabled() && !(radiusMeters >= 0 && Double.isFinite(radiusMeters))) {
-                throw ModelException.invalid("radius is " + radiusMeters + " m, but must be finite and not negative");
-            }
-        }
-    }
+    record GeoRadius(PayloadPath path, GeoPoint center, double radiusMeters) implements OnField {}
+
     /** Some location is strictly inside the box, which crosses the antimeridian if left is greater than right. */
     record GeoBox(PayloadPath path, GeoPoint topLeft, GeoPoint bottomRight) implements OnField {}
     /** Some location is strictly inside the exterior ring and outside the holes. Rings end at their first point. */
     record GeoPolygon(PayloadPath path, List<GeoPoint> exterior, List<List<GeoPoint>> interiors) implements OnField {
         public GeoPolygon {
-            exterior = ring(exterior);
-            interiors = interiors.stream().map(GeoPolygon::ring).toList();
-            if (Validation.isEnabled()) {
-                Checks.range("number of polygon vertices", FilterLimits.vertices(exterior, interiors), 0, MAX_VALUES);
-            }
-        }
-
-        private static List<GeoPoint> ring(List<GeoPoint> points) {
-            if (Validation.isEnabled()
-                    && (points.size() < 4 || !points.getFirst().equals(points.getLast()))) {
-                throw ModelException.invalid("polygon ring has " + points.size()
-                        + " points, but needs at least 4, of which the last equals the first");
-            }
-            return List.copyOf(points);
+            exterior = List.copyOf(exterior);
+            interiors = interiors.stream().map(List::copyOf).toList();
         }
     }
     /** One object in the array matches the whole filter, whose paths are relative to that object. */
-    record Nested(PayloadPath path, Filter filter) implements OnField {
-        public Nested {
-            FilterLimits.checkChildren(List.of(filter));
-        }
-    }
+    record Nested(PayloadPath path, Filter filter) implements OnField {}
 
     private static Object operand(Object value) {
-        if (value instanceof String || value instanceof UUID) {
-            return value.toString();
-        }
         Number integer = value instanceof Number number ? Scalars.integer(number) : null;
         if (integer != null) {
             return integer;
         }
-        if (!Validation.isEnabled()) {
-            return value;
-        }
-        throw ModelException.malformed(
-                "cannot match " + value + ": expected a string or a 64-bit integer; use a range for other numbers");
+        return value instanceof UUID ? value.toString() : value;
     }
 
     private static List<Object> operands(List<Object> values) {
-        if (Validation.isEnabled()) {
-            Checks.range("number of values in a filter", values.size(), 0, MAX_VALUES);
-        }
-        List<Object> operands = values.stream().map(Filter::operand).toList();
-        if (Validation.isEnabled()
-                && operands.stream().map(String.class::isInstance).distinct().count() > 1) {
-            throw ModelException.malformed("match list mixes strings and integers; use one condition for each type");
-        }
-        return operands;
+        return values.stream().map(Filter::operand).toList();
     }
 }

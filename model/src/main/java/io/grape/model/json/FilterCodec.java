@@ -7,6 +7,8 @@ import io.grape.model.PayloadPath;
 import io.grape.model.filter.Bounds;
 import io.grape.model.filter.Field;
 import io.grape.model.filter.Filter;
+import io.grape.model.rules.FilterRules;
+import io.grape.model.rules.ValueRules;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -126,18 +128,18 @@ public final class FilterCodec {
         List<Filter> all = new ArrayList<>(in.get("must").oneOrMany(FilterCodec::condition));
         List<Filter> should = in.get("should").oneOrMany(FilterCodec::condition);
         if (!should.isEmpty()) {
-            all.add(Filter.anyOf(should));
+            all.add(FilterRules.checkSize(Filter.anyOf(should)));
         }
         List<Filter> mustNot = in.get("must_not").oneOrMany(FilterCodec::condition);
         if (!mustNot.isEmpty()) {
-            all.add(Filter.not(Filter.anyOf(mustNot)));
+            all.add(FilterRules.checkSize(Filter.not(FilterRules.checkSize(Filter.anyOf(mustNot)))));
         }
         Input some = in.get("min_should");
         if (some.isPresent()) {
-            all.add(new Filter.AtLeast(
-                    some.get("min_count").count(), some.get("conditions").list(FilterCodec::condition)));
+            all.add(FilterRules.check(new Filter.AtLeast(
+                    some.get("min_count").count(), some.get("conditions").list(FilterCodec::condition))));
         }
-        return Filter.allOf(all);
+        return FilterRules.checkSize(Filter.allOf(all));
     }
 
     static Filter condition(Input in) {
@@ -152,16 +154,17 @@ public final class FilterCodec {
         String kind = in.variant(kinds);
         Input body = in.get(kind);
         return switch (kind) {
-            case "has_id" -> Filter.hasId(body.list(PointCodec::id));
+            case "has_id" -> FilterRules.check(Filter.hasId(body.list(PointCodec::id)));
             case "has_vector" -> Filter.hasVector(body.string());
             case "slice" -> {
                 Input total = body.get("total");
                 total.require(total.count() > 0, "a positive integer");
-                yield Filter.slice(total.count(), body.get("index").count());
+                yield FilterRules.check(
+                        Filter.slice(total.count(), body.get("index").count()));
             }
             case "is_empty" -> new Filter.IsEmpty(body.get("key").path());
             case "is_null" -> new Filter.IsNull(body.get("key").path(), false);
-            default -> new Filter.Nested(body.get("key").path(), clauses(body.get("filter")));
+            default -> FilterRules.checkSize(new Filter.Nested(body.get("key").path(), clauses(body.get("filter"))));
         };
     }
 
@@ -181,13 +184,13 @@ public final class FilterCodec {
         List<Filter> tests = new ArrayList<>(1);
         for (String name : in.node().propertyNames()) {
             if (!name.equals("key") && in.has(name)) {
-                tests.add(test(path, name, in.get(name)));
+                tests.add(FilterRules.check(test(path, name, in.get(name))));
             }
         }
         if (tests.isEmpty()) {
             throw ModelException.invalid(in + " has a key but no test; add one, such as match or range");
         }
-        return Filter.allOf(tests);
+        return FilterRules.checkSize(Filter.allOf(tests));
     }
 
     private static Filter test(PayloadPath path, String name, Input in) {
@@ -196,7 +199,7 @@ public final class FilterCodec {
             case "range" ->
                 in.node().valueStream().anyMatch(JsonNode::isString)
                         ? new Filter.DatetimeRange(path, bounds(in, bound -> Datetimes.parse(bound.string())))
-                        : new Filter.Range(path, bounds(in, Input::exactNumber));
+                        : new Filter.Range(path, FilterRules.checkBounds(bounds(in, Input::exactNumber)));
             case "values_count" -> new Filter.ValuesCount(path, bounds(in, Input::integer));
             case "geo_radius" ->
                 new Filter.GeoRadius(
@@ -242,6 +245,7 @@ public final class FilterCodec {
     }
 
     static GeoPoint location(Input in) {
-        return new GeoPoint(in.get("lat").float64(), in.get("lon").float64());
+        return ValueRules.check(
+                new GeoPoint(in.get("lat").float64(), in.get("lon").float64()));
     }
 }

@@ -8,10 +8,15 @@ import io.grape.model.Scalars;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -26,7 +31,16 @@ public final class Input {
     /** At the root, the paths parsed so far. A large filter repeats a few of them. */
     private @Nullable Map<String, PayloadPath> paths;
 
-    private Input(JsonNode node, @Nullable Input parent, Object step) {
+    /** In a {@link #stored} tree, the members that the decoder has asked for, by object. Null in a request. */
+    private final @Nullable Map<JsonNode, Set<String>> readMembers;
+
+    private Input(JsonNode node, Input parent, Object step) {
+        this(node, parent, step, parent.readMembers);
+    }
+
+    private Input(
+            JsonNode node, @Nullable Input parent, Object step, @Nullable Map<JsonNode, Set<String>> readMembers) {
+        this.readMembers = readMembers;
         this.node = node;
         this.parent = parent;
         this.step = step;
@@ -34,7 +48,35 @@ public final class Input {
 
     /** Returns the position of the root of {@code tree}. */
     public static Input of(JsonNode tree) {
-        return new Input(tree, null, "");
+        return new Input(tree, null, "", null);
+    }
+
+    /** Returns the root of a tree in the form that the log and files hold, to which no {@link #checked} rule applies. */
+    public static Input stored(JsonNode tree) {
+        return new Input(tree, null, "", new IdentityHashMap<>());
+    }
+
+    /** Runs a rule on a value that was decoded from a request, so that errors are reported in the order of decoding. */
+    <T> T checked(T value, UnaryOperator<T> rule) {
+        return readMembers == null ? rule.apply(value) : value;
+    }
+
+    /** Rejects the members of a {@link #stored} tree that its decoder has ignored. An object that it took whole has none. */
+    public void rejectIgnored() {
+        for (int i = 0; node.isArray() && i < node.size(); i++) {
+            element(i).rejectIgnored();
+        }
+        Set<String> known = Objects.requireNonNull(readMembers).get(node);
+        if (known == null) {
+            return;
+        }
+        for (String name : node.propertyNames()) {
+            if (has(name) && !known.contains(name)) {
+                throw ModelException.malformed(this + " has the member " + Checks.quote(name)
+                        + ", which this node does not know; remove it, or upgrade the cluster");
+            }
+            get(name).rejectIgnored();
+        }
     }
     /** Returns the value at this position. */
     public JsonNode node() {
@@ -50,6 +92,9 @@ public final class Input {
     }
     /** Returns the position of a member of this object. The member may be absent. */
     public Input get(String name) {
+        if (readMembers != null) {
+            readMembers.computeIfAbsent(node, unused -> new HashSet<>()).add(name);
+        }
         return new Input(object().path(name), this, name);
     }
     /** Returns the position of a member that has a second spelling. */
@@ -180,7 +225,11 @@ public final class Input {
     }
     /** Parses this string as a payload path. */
     public PayloadPath path() {
-        return parsedPaths().computeIfAbsent(string(), PayloadPath::parse);
+        return parsedPaths().computeIfAbsent(string(), this::parsePath);
+    }
+
+    PayloadPath parsePath(String text) {
+        return readMembers == null ? PayloadPath.parse(text) : PayloadPath.parseStored(text);
     }
 
     private Map<String, PayloadPath> parsedPaths() {

@@ -8,6 +8,7 @@ import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.VectorInput;
+import io.grape.model.rules.ValueRules;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -80,10 +81,16 @@ public final class PointCodec {
     }
 
     static Point point(Input in) {
-        return new Point(
+        return point(
                 id(in.get("id")),
                 vectors(in.get("vector", "vectors")),
                 in.get("payload").payloadOrEmpty());
+    }
+
+    /** Completes a point whose vectors have been checked. */
+    static Point point(PointId id, Map<String, Vector> vectors, ObjectNode payload) {
+        Payloads.check(payload);
+        return new Point(id, vectors, payload);
     }
 
     /** Ignores a payload, because applications pass whole points to a vector update. */
@@ -120,6 +127,10 @@ public final class PointCodec {
     }
 
     static Vector vector(Input in) {
+        return ValueRules.check(uncheckedVector(in));
+    }
+
+    private static Vector uncheckedVector(Input in) {
         if (in.has("model") || in.has("text")) {
             String model = in.get("model").string();
             if (!model.equalsIgnoreCase(BM25_MODEL) && !model.equalsIgnoreCase("bm25")) {
@@ -129,7 +140,10 @@ public final class PointCodec {
             return new Vector.Text(in.get("text").string(), in.get("options").or(Bm25.DEFAULT, TextCodec::bm25));
         }
         if (in.node().isObject()) {
-            return Vector.sparse(indices(in.get("indices")), floats(in.get("values")));
+            int[] indices = indices(in.get("indices"));
+            float[] values = floats(in.get("values"));
+            ValueRules.checkSparse(indices, values);
+            return Vector.sparse(indices, values);
         }
         JsonNode first = in.node().path(0);
         if (first.isArray() || first.isBinary()) {

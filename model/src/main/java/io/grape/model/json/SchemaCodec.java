@@ -5,6 +5,7 @@ import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
+import io.grape.model.rules.SchemaRules;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Datatype;
@@ -92,8 +93,8 @@ public final class SchemaCodec {
     }
 
     /** Decodes a result of {@link #encode} from a log entry or file. Its strict mode settings are taken as they are. */
-    public static CollectionSchema decodeStored(JsonNode tree) {
-        return schema(Input.of(tree), in -> options(in, COLLECTION_OPTIONS));
+    public static CollectionSchema decodeStored(Input stored) {
+        return schema(stored, in -> options(in, COLLECTION_OPTIONS));
     }
 
     private static CollectionSchema schema(Input in, Function<Input, ObjectNode> options) {
@@ -106,12 +107,13 @@ public final class SchemaCodec {
         List<VectorColumn> columns = new ArrayList<>();
         for (Map<String, VectorSpec> specs :
                 List.of(dense, in.get("sparse_vectors").members(SchemaCodec::sparse))) {
-            specs.forEach((name, spec) -> columns.add(new VectorColumn(columns.size(), name, spec)));
+            specs.forEach((name, spec) ->
+                    columns.add(in.checked(new VectorColumn(columns.size(), name, spec), SchemaRules::check)));
         }
         Map<PayloadPath, PayloadIndex> indexes = new HashMap<>();
         in.get("payload_schema")
                 .members(SchemaCodec::index)
-                .forEach((path, index) -> indexes.put(PayloadPath.parse(path), index));
+                .forEach((path, index) -> indexes.put(in.parsePath(path), index));
         CollectionSchema schema = new CollectionSchema(
                 0,
                 columns,
@@ -122,7 +124,9 @@ public final class SchemaCodec {
                 options.apply(in),
                 in.get("sharding_method").or(Sharding.BY_ID, SchemaCodec::sharding),
                 null);
-        return in.has("expiry_field") ? schema.withExpiry(in.get("expiry_field").string()) : schema;
+        in.checked(schema, SchemaRules::check);
+        PayloadPath expiryField = in.get("expiry_field").orNull(Input::path);
+        return expiryField == null ? schema : in.checked(schema.withExpiry(expiryField.toString()), SchemaRules::check);
     }
 
     /** Decodes the body that updates a collection. */
@@ -134,13 +138,13 @@ public final class SchemaCodec {
         }
         List<SchemaChange> changes = new ArrayList<>();
         ObjectNode options = collectionOptions(in);
-        changes.add(new SchemaChange.SetOptions(
-                in.has("params") ? options.setAll(collectionOptions(in.get("params"))) : options));
+        changes.add(SchemaRules.check(new SchemaChange.SetOptions(
+                in.has("params") ? options.setAll(collectionOptions(in.get("params"))) : options)));
         for (String member : List.of("vectors", "sparse_vectors")) {
             in.get(member)
                     .members(vector -> vector)
-                    .forEach((name, vector) -> changes.add(new SchemaChange.ConfigureVector(
-                            name, vector.get("modifier").orNull(SchemaCodec::idf), options(vector, VECTOR_OPTIONS))));
+                    .forEach((name, vector) -> changes.add(SchemaRules.check(new SchemaChange.ConfigureVector(
+                            name, vector.get("modifier").orNull(SchemaCodec::idf), options(vector, VECTOR_OPTIONS)))));
         }
         // A description has the member in "params". Unlike elsewhere, null is not the same as absent.
         for (Input parent : List.of(in.get("params"), in)) {
@@ -153,7 +157,8 @@ public final class SchemaCodec {
             changes.add(new SchemaChange.SetDefaultEf(in.get("default_ef").count()));
         }
         if (in.has("metadata")) {
-            changes.add(new SchemaChange.SetMetadata(in.get("metadata").payload()));
+            changes.add(SchemaRules.check(
+                    new SchemaChange.SetMetadata(in.get("metadata").payload())));
         }
         return changes;
     }
@@ -165,7 +170,11 @@ public final class SchemaCodec {
 
     /** Decodes {@code {dense: {...}}} or {@code {sparse: {...}}}. */
     public static VectorSpec decodeVector(JsonNode tree) {
-        Input in = Input.of(tree);
+        return vector(Input.of(tree));
+    }
+
+    /** Like {@link #decodeVector}, at a position. */
+    public static VectorSpec vector(Input in) {
         return in.variant("dense", "sparse").equals("dense") ? dense(in.get("dense")) : sparse(in.get("sparse"));
     }
 
@@ -179,7 +188,11 @@ public final class SchemaCodec {
 
     /** Decodes {@code {field_name, field_schema}}. */
     public static SchemaChange.CreateIndex decodeCreateIndex(JsonNode tree) {
-        Input in = Input.of(tree);
+        return createIndex(Input.of(tree));
+    }
+
+    /** Like {@link #decodeCreateIndex}, at a position. */
+    public static SchemaChange.CreateIndex createIndex(Input in) {
         return new SchemaChange.CreateIndex(in.get("field_name").path(), index(in.get("field_schema", "field_type")));
     }
 
@@ -190,7 +203,12 @@ public final class SchemaCodec {
 
     /** Decodes {@code {actions: [...]}}. */
     public static List<AliasAction> decodeAliasActions(JsonNode tree) {
-        return Input.of(tree).get("actions").list(SchemaCodec::aliasAction);
+        return aliasActions(Input.of(tree));
+    }
+
+    /** Like {@link #decodeAliasActions}, at a position. */
+    public static List<AliasAction> aliasActions(Input in) {
+        return in.get("actions").list(action -> in.checked(aliasAction(action), SchemaRules::check));
     }
 
     private static JsonNode encodeAliasAction(AliasAction action) {
@@ -251,19 +269,21 @@ public final class SchemaCodec {
             Input comparator = in.get("multivector_config").get("comparator");
             comparator.require(comparator.is("max_sim"), "max_sim");
         }
-        return new VectorSpec(
+        var spec = new VectorSpec(
                 multi ? VectorSpec.Kind.MULTI : VectorSpec.Kind.DENSE,
                 in.get("size").count(),
                 metric,
                 in.get("datatype").or(Datatype.FLOAT32, name -> name.constant(Datatype.class)),
                 false,
                 options(in, VECTOR_OPTIONS));
+        return in.checked(spec, SchemaRules::check);
     }
 
     private static VectorSpec sparse(Input in) {
-        return VectorSpec.sparse()
+        VectorSpec spec = VectorSpec.sparse()
                 .idf(in.get("modifier").or(false, SchemaCodec::idf))
                 .options(options(in, VECTOR_OPTIONS));
+        return in.checked(spec, SchemaRules::check);
     }
 
     private static boolean idf(Input modifier) {
@@ -275,11 +295,12 @@ public final class SchemaCodec {
         if (!in.node().isObject()) {
             return PayloadIndex.of(in.constant(IndexType.class));
         }
-        return new PayloadIndex(
+        var index = new PayloadIndex(
                 in.get("type").constant(IndexType.class),
                 TextCodec.analysis(in, TextAnalysis.DEFAULT),
                 in.get("phrase_matching").or(false, Input::bool),
                 options(in, INDEX_OPTIONS));
+        return in.checked(index, SchemaRules::check);
     }
 
     private static ObjectNode collectionOptions(Input in) {
@@ -301,7 +322,7 @@ public final class SchemaCodec {
         for (String name : names) {
             Input option = in.get(name, OTHER_SPELLINGS.getOrDefault(name, name));
             if (option.isPresent()) {
-                JsonNode value = Payloads.value(option.node());
+                JsonNode value = in.checked(option.node(), Payloads::value).deepCopy();
                 options.set(name, value instanceof ObjectNode members ? members.removeNulls() : value);
             }
         }

@@ -3,6 +3,7 @@ package io.grape.model.json;
 import io.grape.model.PointId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.ShardKeySelector;
+import io.grape.model.rules.ValueRules;
 import java.math.BigInteger;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -35,7 +36,7 @@ public final class ShardKeyCodec {
     /** Decodes a key. */
     public static ShardKey key(Input in) {
         if (in.node().isString()) {
-            return ShardKey.of(in.string());
+            return ValueRules.check(ShardKey.of(in.string()));
         }
         String expected = "a string or an integer from 0 to 2^64-1";
         in.require(in.node().isIntegralNumber(), expected);

@@ -2,6 +2,7 @@ package io.grape.model.json;
 
 import io.grape.model.Bm25;
 import io.grape.model.TextAnalysis;
+import io.grape.model.rules.ValueRules;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -30,12 +31,12 @@ final class TextCodec {
                         defaults.analysis(),
                         name -> name.is("none") || LANGUAGES_WITHOUT_RULES.contains(language(name))
                                 ? TextAnalysis.DEFAULT
-                                : TextAnalysis.language(language(name)));
-        return new Bm25(
+                                : ValueRules.check(TextAnalysis.language(language(name))));
+        return ValueRules.check(new Bm25(
                 in.get("k").or(defaults.k(), Input::float64),
                 in.get("b").or(defaults.b(), Input::float64),
                 in.get("avg_len").or(defaults.averageLength(), Input::float64),
-                analysis(in, base));
+                analysis(in, base)));
     }
 
     static ObjectNode encode(TextAnalysis analysis) {
@@ -61,7 +62,7 @@ final class TextCodec {
 
     static TextAnalysis analysis(Input in, TextAnalysis base) {
         Input stopwords = in.get("stopwords");
-        return new TextAnalysis(
+        var analysis = new TextAnalysis(
                 in.get("tokenizer").or(base.tokenizer(), name -> name.constant(TextAnalysis.Tokenizer.class)),
                 in.get("lowercase").or(base.lowercase(), Input::bool),
                 in.get("ascii_folding").or(base.asciiFolding(), Input::bool),
@@ -70,6 +71,7 @@ final class TextCodec {
                 stopwords.or(base.stopwordLanguages(), TextCodec::stopwordLanguages),
                 stopwords.has("custom") ? stopwords.get("custom").list(Input::string) : base.stopwords(),
                 in.has("stemmer") ? stemmer(in.get("stemmer")) : base.stemmer());
+        return in.checked(analysis, ValueRules::check);
     }
 
     private static List<String> stopwordLanguages(Input in) {

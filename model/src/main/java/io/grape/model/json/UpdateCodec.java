@@ -6,6 +6,7 @@ import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
+import io.grape.model.rules.UpdateRules;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import java.util.HashMap;
@@ -136,9 +137,15 @@ public final class UpdateCodec {
                         in.get("key").path(),
                         in.get("values").list(value -> Payloads.value(value.node())));
         };
+        // The points of an upsert have been checked one by one.
+        return wrap(update instanceof Update.Upsert ? update : UpdateRules.check(update), in);
+    }
+
+    private static Update wrap(Update update, Input in) {
         Update guarded =
-                in.has("if_version") ? update.ifVersion(in.get("if_version").integer()) : update;
-        return in.has("shard_key") ? guarded.shardKey(ShardKeyCodec.selector(in.get("shard_key"))) : guarded;
+                in.get("if_version").or(update, version -> UpdateRules.check(update.ifVersion(version.integer())));
+        return in.get("shard_key")
+                .or(guarded, keys -> UpdateRules.check(guarded.shardKey(ShardKeyCodec.selector(keys))));
     }
 
     private static Update upsert(Input in) {
@@ -164,7 +171,8 @@ public final class UpdateCodec {
                 .mapToObj(row -> {
                     Map<String, Vector> values = new HashMap<>();
                     named.forEach((name, column) -> values.put(name, column.get(row)));
-                    return new Point(ids.get(row), values, payloads == null ? Payloads.empty() : payloads.get(row));
+                    return PointCodec.point(
+                            ids.get(row), values, payloads == null ? Payloads.empty() : payloads.get(row));
                 })
                 .toList();
     }

@@ -2,7 +2,6 @@ package io.grape.model.key;
 
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
-import io.grape.model.Validation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -14,7 +13,7 @@ public sealed interface ShardKey {
     /** Maximum length of a string key in UTF-8. Every point stores its key. */
     int MAX_BYTES = 1024;
 
-    /** Returns a string key; throws {@link ModelException} if it is too long or not valid Unicode. */
+    /** Returns a string key, which must be valid Unicode of at most {@link #MAX_BYTES}. */
     static ShardKey of(String text) {
         return new Text(text);
     }
@@ -45,18 +44,6 @@ public sealed interface ShardKey {
      */
     record Text(String text) implements ShardKey {
         private static final byte TAG = 1;
-
-        public Text {
-            if (Validation.isEnabled()) {
-                byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-                Checks.range("length of a shard key in bytes", utf8.length, 0, MAX_BYTES);
-                if (!new String(utf8, StandardCharsets.UTF_8).equals(text)) {
-                    // UTF-8 replaces unpaired surrogates, which would make different keys equal.
-                    throw ModelException.invalid(
-                            "shard key " + Checks.quote(text) + " has an unpaired surrogate; use valid Unicode");
-                }
-            }
-        }
 
         @Override
         public byte[] toBytes() {

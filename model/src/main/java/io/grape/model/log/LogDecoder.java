@@ -2,7 +2,6 @@ package io.grape.model.log;
 
 import io.grape.model.ModelException;
 import io.grape.model.Parsers;
-import io.grape.model.Validation;
 import io.grape.model.json.Input;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.schema.AliasAction;
@@ -13,15 +12,15 @@ import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Update;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import tools.jackson.databind.JsonNode;
 
 /**
- * Decodes what the log stores. The result depends only on the arguments, and invalid input causes a {@link
- * ModelException}. Thread-safe.
+ * Decodes what the log stores. The result depends only on the arguments. No rule runs here, so only a broken structure
+ * causes a {@link ModelException}. Thread-safe.
  */
 public final class LogDecoder {
     private static final Parsers JSON = Parsers.json();
@@ -35,28 +34,35 @@ public final class LogDecoder {
 
     /** Decodes the body of a committed {@code Update}, checking only its structure. The result does not refer to the buffer. */
     public static List<Update> updates(DirectBuffer body) {
-        return Validation.skippedIn(() -> UpdateBatches.decode(body, null));
+        List<Update> operations = new ArrayList<>();
+        UpdateFormat.readBody(new BodyReader(body, null), operations::add);
+        return operations;
+    }
+
+    /** Parses the JSON of an entry that changes the catalog. */
+    public static Input catalogBody(String json) {
+        return Input.stored(JSON.parse(json.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Decodes the schema of a {@code CreateCollection} entry. */
-    public static CollectionSchema schema(String json) {
-        return SchemaCodec.decodeStored(parse(json));
+    public static CollectionSchema schema(Input body) {
+        return SchemaCodec.decodeStored(body);
     }
 
     /** Decodes the changes of an {@code AlterCollection} entry. */
-    public static List<SchemaChange> schemaChanges(String json) {
-        return Input.of(parse(json)).list(LogDecoder::change);
+    public static List<SchemaChange> schemaChanges(Input body) {
+        return body.list(LogDecoder::change);
     }
 
     /** Decodes the actions of an {@code UpdateAliases} entry. */
-    public static List<AliasAction> aliasActions(String json) {
-        return SchemaCodec.decodeAliasActions(parse(json));
+    public static List<AliasAction> aliasActions(Input body) {
+        return SchemaCodec.aliasActions(body);
     }
 
     /** Decodes a definition from a {@code SetCatalog} entry, a checkpoint, a backup or a reply. */
     public static CollectionDefinition definition(byte[] json) {
-        Input in = Input.of(JSON.parse(json));
-        CollectionSchema body = SchemaCodec.decodeStored(in.get("schema").node());
+        Input in = Input.stored(JSON.parse(json));
+        CollectionSchema body = SchemaCodec.decodeStored(in.get("schema"));
         List<VectorColumn> columns = body.columns().stream()
                 .map(column ->
                         new VectorColumn(in.get("columns").get(column.name()).count(), column.name(), column.spec()))
@@ -88,15 +94,14 @@ public final class LogDecoder {
 
     private static SchemaChange change(Input in) {
         return switch (in.get("change").string()) {
-            case "add_vector" ->
-                new SchemaChange.AddVector(in.get("name").string(), SchemaCodec.decodeVector(in.node()));
+            case "add_vector" -> new SchemaChange.AddVector(in.get("name").string(), SchemaCodec.vector(in));
             case "drop_vector" -> new SchemaChange.DropVector(in.get("name").string());
             case "configure_vector" ->
                 new SchemaChange.ConfigureVector(
                         in.get("name").string(),
                         in.get("idf").orNull(Input::bool),
                         in.get("options").payload());
-            case "create_index" -> SchemaCodec.decodeCreateIndex(in.node());
+            case "create_index" -> SchemaCodec.createIndex(in);
             case "drop_index" -> new SchemaChange.DropIndex(in.get("field_name").path());
             case "set_expiry" -> new SchemaChange.SetExpiry(in.get("field_name").orNull(Input::path));
             case "set_default_ef" -> new SchemaChange.SetDefaultEf(in.get("ef").count());
@@ -105,9 +110,5 @@ public final class LogDecoder {
             case "set_options" -> new SchemaChange.SetOptions(in.get("options").payload());
             default -> throw in.get("change").expected("the name of a schema change");
         };
-    }
-
-    private static JsonNode parse(String json) {
-        return JSON.parse(json.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -2,6 +2,7 @@ package io.grape.model.log;
 
 import io.grape.model.Checks;
 import io.grape.model.filter.Filter;
+import io.grape.model.rules.FilterRules;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,6 @@ public final class SearchFilters {
         BodyReader in = new BodyReader(encoded, null);
         Filter filter = FilterFormat.read(in);
         in.requireEnd();
-        return filter;
+        return FilterRules.check(filter);
     }
 }

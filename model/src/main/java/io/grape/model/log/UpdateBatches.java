@@ -2,6 +2,7 @@ package io.grape.model.log;
 
 import io.grape.model.Point;
 import io.grape.model.PointId;
+import io.grape.model.rules.UpdateRules;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
 import java.util.ArrayList;
@@ -69,13 +70,13 @@ public final class UpdateBatches {
     }
 
     /**
-     * Decodes the body of a request with all of the model's checks. Committed entries need {@link LogDecoder} instead.
+     * Decodes the body of a request and runs the {@link UpdateRules}. Committed entries need {@link LogDecoder} instead.
      *
      * @throws io.grape.codecs.GrapeException if the body is invalid, or needs more than the limit of {@code heap}
      */
     public static List<Update> decode(DirectBuffer body, @Nullable BatchHeap heap) {
         List<Update> operations = new ArrayList<>();
-        UpdateFormat.readBody(new BodyReader(body, heap), operations::add);
+        UpdateFormat.readBody(new BodyReader(body, heap), operation -> operations.add(UpdateRules.check(operation)));
         return operations;
     }
 }

@@ -16,17 +16,10 @@ public sealed interface AliasAction {
     }
 
     /** See {@link AliasAction#create}. */
-    record Create(String alias, String collection) implements AliasAction {
-        public Create {
-            Names.checkCollection(alias);
-        }
-    }
+    record Create(String alias, String collection) implements AliasAction {}
+
     /** See {@link AliasAction#delete}. */
     record Delete(String alias) implements AliasAction {}
     /** See {@link AliasAction#rename}. */
-    record Rename(String alias, String newAlias) implements AliasAction {
-        public Rename {
-            Names.checkCollection(newAlias);
-        }
-    }
+    record Rename(String alias, String newAlias) implements AliasAction {}
 }

@@ -31,7 +31,7 @@ public record CollectionDefinition(
     public record Drop(Instant time, Instant keptUntil) {}
 
     public CollectionDefinition {
-        Names.checkCollection(name);
+
         aliases = aliases.stream().sorted().toList();
     }
 

@@ -10,11 +10,9 @@ import io.grape.model.Vector;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -55,32 +53,6 @@ public record CollectionSchema(
     public CollectionSchema {
         columns = List.copyOf(columns);
         indexes = Collections.unmodifiableMap(new LinkedHashMap<>(Checks.sorted(indexes)));
-        Checks.range("number of named vectors", columns.size(), 0, MAX_VECTORS);
-        Checks.range("number of payload indexes", indexes.size(), 0, MAX_INDEXES);
-        Checks.range("default ef", defaultEf, 0, MAX_EF);
-        Checks.range("number of vectors ever added", nextColumnId, 0, Short.MAX_VALUE);
-        Set<String> names = new HashSet<>();
-        int minId = 0;
-        for (VectorColumn column : columns) {
-            Checks.range("column id", column.id(), minId, nextColumnId - 1L);
-            minId = column.id() + 1;
-            if (!names.add(column.name())) {
-                throw ModelException.badRequest("vector " + Checks.quote(column.name()) + " is defined twice");
-            }
-        }
-        Payloads.check(metadata);
-        Payloads.check(options);
-        if (expiryField != null) {
-            checkExpiryIndex(expiryField, indexes.get(expiryField));
-        }
-    }
-
-    private static void checkExpiryIndex(PayloadPath field, @Nullable PayloadIndex index) {
-        if (index == null || index.type() != IndexType.DATETIME) {
-            throw ModelException.badRequest(
-                    "expiry field " + Checks.quote(field.toString())
-                            + " must have a datetime index; index it as datetime, or turn expiry off before changing its index");
-        }
     }
 
     /** Returns a schema without vectors or indexes. */
@@ -163,7 +135,7 @@ public record CollectionSchema(
     /** Returns a copy with an index that replaces any other on the same path. */
     public CollectionSchema withIndex(String path, PayloadIndex index) {
         Map<PayloadPath, PayloadIndex> changed = new HashMap<>(indexes);
-        changed.put(PayloadPath.parse(path), index);
+        changed.put(PayloadPath.parseStored(path), index);
         return new CollectionSchema(
                 version, columns, nextColumnId, changed, defaultEf, metadata, options, sharding, expiryField);
     }
@@ -171,18 +143,16 @@ public record CollectionSchema(
     /** Returns a copy without the index on {@code path}, which need not exist. */
     public CollectionSchema withoutIndex(String path) {
         Map<PayloadPath, PayloadIndex> changed = new HashMap<>(indexes);
-        changed.remove(PayloadPath.parse(path));
+        changed.remove(PayloadPath.parseStored(path));
         return new CollectionSchema(
                 version, columns, nextColumnId, changed, defaultEf, metadata, options, sharding, expiryField);
     }
     /**
      * Returns a copy whose points are deleted soon after the datetime at {@code path}. Points without one never expire.
-     * The field gets a datetime index if it has none.
-     *
-     * @throws ModelException if the field has an index of another type
+     * The field gets a datetime index if it has none, and must not have an index of another type.
      */
     public CollectionSchema withExpiry(String path) {
-        PayloadPath field = PayloadPath.parse(path);
+        PayloadPath field = PayloadPath.parseStored(path);
         return (indexes.containsKey(field) ? this : withIndex(path, IndexType.DATETIME)).withExpiryField(field);
     }
 

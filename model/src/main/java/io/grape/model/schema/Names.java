@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** The rules for names of collections, aliases and vectors. */
+/** The valid names of collections, aliases and vectors. Like the {@link SchemaInvariants}, they change only with a feature version. */
 public final class Names {
     /** Starts the name under which a restore loads a collection. */
     public static final String STAGING_PREFIX = "_restoring-";
@@ -37,7 +37,8 @@ public final class Names {
         return Math.max(1, (digest.getMostSignificantBits() ^ digest.getLeastSignificantBits()) >>> 1);
     }
 
-    static void checkVector(String name) {
+    /** Checks the name of a vector. */
+    public static void checkVector(String name) {
         Checks.range(
                 "length in bytes of vector name " + Checks.quote(name),
                 name.getBytes(StandardCharsets.UTF_8).length,

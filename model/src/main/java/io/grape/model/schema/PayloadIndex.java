@@ -1,6 +1,5 @@
 package io.grape.model.schema;
 
-import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.model.TextAnalysis;
 import java.util.List;
@@ -18,12 +17,6 @@ public record PayloadIndex(IndexType type, TextAnalysis analysis, boolean phrase
     /** The option that lists the members that a REST or gRPC request set to their defaults, so that they can be echoed. */
     public static final String EXPLICIT_DEFAULTS = "explicit_defaults";
 
-    public PayloadIndex {
-        if (type != IndexType.TEXT && (phraseMatching || !analysis.equals(TextAnalysis.DEFAULT))) {
-            throw ModelException.badRequest("text options apply only to a TEXT index, not to " + type);
-        }
-        Payloads.check(options);
-    }
     /** Defines an index with default options. */
     public static PayloadIndex of(IndexType type) {
         return new PayloadIndex(type, TextAnalysis.DEFAULT, false, Payloads.empty());

@@ -15,9 +15,6 @@ import java.util.Locale;
  * @param spec the vector's definition
  */
 public record VectorColumn(int id, String name, VectorSpec spec) {
-    public VectorColumn {
-        Names.checkVector(name);
-    }
 
     /**
      * Checks that {@code vector} fits this column. A dense vector fits a multi-vector column as a single row.

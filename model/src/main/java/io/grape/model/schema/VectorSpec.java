@@ -1,7 +1,5 @@
 package io.grape.model.schema;
 
-import io.grape.model.Checks;
-import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.model.Vector;
 import java.util.Objects;
@@ -30,15 +28,6 @@ public record VectorSpec(Kind kind, int dimension, Metric metric, Datatype datat
 
     public VectorSpec {
         Objects.requireNonNull(metric, "metric");
-        if (kind != Kind.SPARSE) {
-            Checks.range("vector dimension", dimension, 1, Vector.MAX_DIMENSION);
-            if (idf) {
-                throw ModelException.badRequest("the idf modifier applies only to sparse vectors");
-            }
-        } else if (dimension != 0 || metric != Metric.DOT || datatype != Datatype.FLOAT32) {
-            throw ModelException.badRequest("a sparse vector must have dimension 0, metric DOT and datatype FLOAT32");
-        }
-        Payloads.check(options);
     }
 
     /** Defines a dense float32 vector. */

@@ -1,12 +1,9 @@
 package io.grape.model.update;
 
-import io.grape.model.Checks;
-import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
-import io.grape.model.Validation;
 import io.grape.model.filter.Filter;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.ShardKeySelector;
@@ -124,13 +121,6 @@ public sealed interface Update {
     record UpdateVectors(List<Point> points, Filter condition) implements Update {
         public UpdateVectors {
             points = List.copyOf(points);
-            for (Point point : points) {
-                if (Validation.isEnabled()
-                        && (point.vectors().isEmpty() || !point.payload().isEmpty())) {
-                    throw ModelException.invalid(
-                            "point " + point.id() + " of a vector update must have at least one vector and no payload");
-                }
-            }
         }
         /** Returns a copy that changes only the stored points that match. */
         public UpdateVectors condition(Filter condition) {
@@ -160,30 +150,19 @@ public sealed interface Update {
     /** Merges members into the object at {@code key}, or into the payload itself if it is null. */
     record SetPayload(
             Selector selector, ObjectNode payload, @Nullable PayloadPath key) implements Selecting {
-        public SetPayload {
-            if (Validation.isEnabled()) {
-                Payloads.check(payload);
-            }
-        }
+
         /** Returns a copy that merges into the object at {@code path}, creating it if necessary. */
         public SetPayload at(String path) {
             return new SetPayload(selector, payload, PayloadPath.parse(path));
         }
     }
     /** Replaces the payload. */
-    record OverwritePayload(Selector selector, ObjectNode payload) implements Selecting {
-        public OverwritePayload {
-            if (Validation.isEnabled()) {
-                Payloads.check(payload);
-            }
-        }
-    }
+    record OverwritePayload(Selector selector, ObjectNode payload) implements Selecting {}
+
     /** Removes values from the payload; absent ones are ignored. */
     record DeletePayload(Selector selector, List<PayloadPath> keys) implements Selecting {
         public DeletePayload {
-            if (Validation.isEnabled()) {
-                Checks.range("number of payload keys", keys.size(), 0, Filter.MAX_CONDITIONS);
-            }
+
             keys = List.copyOf(keys);
         }
     }
@@ -193,24 +172,22 @@ public sealed interface Update {
     record DeleteVectors(Selector selector, List<String> names) implements Selecting {
         public DeleteVectors {
             names = names.stream().distinct().toList();
-            if (Validation.isEnabled()) {
-                Checks.notEmpty("list of vector names", names);
-            }
         }
     }
     /** Adds {@code delta}, a Long or a Double, to a number in the payload. */
     record Increment(Selector selector, PayloadPath key, Number delta) implements Selecting {
         public Increment {
-            delta = Checks.longOrDouble("increment", delta);
+            if (delta instanceof Long || delta instanceof Integer || delta instanceof Short || delta instanceof Byte) {
+                delta = delta.longValue();
+            } else {
+                delta = delta.doubleValue();
+            }
         }
     }
     /** Appends values to an array in the payload. */
     record Append(Selector selector, PayloadPath key, List<JsonNode> values) implements Selecting {
         public Append {
             values = List.copyOf(values);
-            if (Validation.isEnabled()) {
-                Checks.notEmpty("list of values to append", values).forEach(Payloads::check);
-            }
         }
     }
     /** An operation on the {@linkplain #shardKey shard key} itself. Creating or deleting a key counts as one change. */
@@ -232,49 +209,14 @@ public sealed interface Update {
     }
 
     /** An operation under shard keys; see {@link Update#shardKey}. In the log and the change feed it has exactly one. */
-    record Keyed(Update update, ShardKeySelector selector) implements Update {
-        public Keyed {
-            if (Validation.isEnabled()) {
-                if (Updates.shardKeys(update) != null) {
-                    throw ModelException.badRequest(
-                            "the operation already has a shard key; give all keys in one selector");
-                }
-                if (selector instanceof ShardKeySelector.Keys listed
-                        && listed.keys().isEmpty()) {
-                    throw ModelException.badRequest("the list of shard keys is empty; a write needs at least one");
-                }
-            }
-        }
-    }
+    record Keyed(Update update, ShardKeySelector selector) implements Update {}
 
     /** A compare-and-set; see {@link Update#ifVersion}. */
     record IfVersion(Update update, long version) implements Update {
-        public IfVersion {
-            if (Validation.isEnabled()) {
-                Checks.range("expected version", version, 0, Long.MAX_VALUE);
-                if (ids(update).size() != 1) {
-                    throw ModelException.badRequest(
-                            "a version condition needs an operation on exactly one point id, but this one names "
-                                    + ids(update).size() + "; use one operation per point");
-                }
-            }
-        }
+
         /** Returns the id of the point whose version is compared. */
         public PointId id() {
-            return ids(update).getFirst();
-        }
-
-        private static List<PointId> ids(Update update) {
-            return switch (update) {
-                case Upsert upsert -> upsert.points().stream().map(Point::id).toList();
-                case UpdateVectors vectors ->
-                    vectors.points().stream().map(Point::id).toList();
-                case Selecting selecting -> selecting.selector() instanceof Selector.Ids ids ? ids.ids() : List.of();
-                case Keyed keyed -> ids(keyed.update());
-                case KeyChange unused -> List.of();
-                case IfVersion inner ->
-                    throw ModelException.badRequest("the operation already expects version " + inner.version());
-            };
+            return Updates.ids(update).getFirst();
         }
     }
 }

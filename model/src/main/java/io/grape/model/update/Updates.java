@@ -180,9 +180,6 @@ public final class Updates {
     private static void checkPayload(Point point) {
         if (Payloads.mayBeUnreadable(point.payload(), Payloads.size(point.payload()))) {
             storedForm("point " + point.id(), point.payload());
-        } else {
-            // The caller may have changed the payload since it created the point.
-            Payloads.check(point.payload());
         }
     }
 

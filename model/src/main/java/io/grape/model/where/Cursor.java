@@ -105,10 +105,10 @@ final class Cursor {
         return text.substring(start + 1, position - 1).replace(quote + quote, quote);
     }
 
-    /** Constructs a model value, and reports its errors at an offset. The constructor must not use this cursor. */
-    <T> T at(int offset, Supplier<T> constructor) {
+    /** Parses or checks a model value, and reports its errors at an offset. The supplier must not use this cursor. */
+    <T> T at(int offset, Supplier<T> value) {
         try {
-            return constructor.get();
+            return value.get();
         } catch (ModelException cause) {
             throw error(offset, String.valueOf(cause.getMessage()));
         }

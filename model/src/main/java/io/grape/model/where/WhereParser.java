@@ -7,6 +7,8 @@ import io.grape.model.PointId;
 import io.grape.model.Scalars;
 import io.grape.model.filter.Bounds;
 import io.grape.model.filter.Filter;
+import io.grape.model.rules.FilterRules;
+import io.grape.model.rules.ValueRules;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -49,16 +51,21 @@ public final class WhereParser {
         return filter;
     }
 
+    /** Reports a broken rule at the start of the condition. */
+    private Filter checked(int start, Filter filter) {
+        return in.at(start, () -> FilterRules.check(filter));
+    }
+
     private Filter disjunction() {
         int start = in.position();
         List<Filter> filters = separated("or", this::conjunction);
-        return in.at(start, () -> Filter.anyOf(filters));
+        return checked(start, Filter.anyOf(filters));
     }
 
     private Filter conjunction() {
         int start = in.position();
         List<Filter> filters = separated("and", this::operand);
-        return in.at(start, () -> Filter.allOf(filters));
+        return checked(start, Filter.allOf(filters));
     }
 
     private Filter operand() {
@@ -81,7 +88,7 @@ public final class WhereParser {
     private @Nullable Filter function(int start) {
         if (in.accept("has_id", "(")) {
             List<PointId> ids = list(this::id);
-            return in.at(start, () -> Filter.hasId(ids));
+            return checked(start, Filter.hasId(ids));
         }
         if (in.accept("has_vector", "(")) {
             return Filter.hasVector(closed(in.string()));
@@ -89,17 +96,17 @@ public final class WhereParser {
         if (in.accept("slice", "(")) {
             int total = comma(count());
             int index = closed(count());
-            return in.at(start, () -> Filter.slice(total, index));
+            return checked(start, Filter.slice(total, index));
         }
         if (in.accept("at_least", "(")) {
             int count = comma(count());
             List<Filter> filters = list(this::disjunction);
-            return in.at(start, () -> new Filter.AtLeast(count, filters));
+            return checked(start, new Filter.AtLeast(count, filters));
         }
         if (in.accept("nested", "(")) {
             PayloadPath path = comma(in.path());
             Filter inner = closed(disjunction());
-            return in.at(start, () -> new Filter.Nested(path, inner));
+            return checked(start, new Filter.Nested(path, inner));
         }
         return in.accept("count", "(") ? valuesCount(closed(in.path())) : null;
     }
@@ -145,9 +152,9 @@ public final class WhereParser {
             boolean uniform = values.stream().allMatch(String.class::isInstance)
                     || values.stream()
                             .allMatch(value -> value instanceof Number number && Scalars.integer(number) != null);
-            return in.at(
+            return checked(
                     start,
-                    () -> uniform
+                    uniform
                             ? new Filter.MatchAny(path, values)
                             : Filter.anyOf(values.stream()
                                     .map(value -> equalTo(path, value))
@@ -155,7 +162,7 @@ public final class WhereParser {
         }
         if (in.accept("except")) {
             List<Object> values = values();
-            return in.at(start, () -> new Filter.MatchExcept(path, values));
+            return checked(start, new Filter.MatchExcept(path, values));
         }
         if (in.accept("between")) {
             return atDatetime()
@@ -170,7 +177,7 @@ public final class WhereParser {
             Filter.TextMode mode = in.accept("any")
                     ? Filter.TextMode.ANY
                     : in.accept("phrase") ? Filter.TextMode.PHRASE : Filter.TextMode.ALL;
-            return new Filter.MatchText(path, in.string(), mode);
+            return checked(start, new Filter.MatchText(path, in.string(), mode));
         }
         if (in.accept("within")) {
             return area(path);
@@ -183,7 +190,7 @@ public final class WhereParser {
         if (in.accept("circle", "(")) {
             GeoPoint center = comma(location());
             double radiusMeters = closed(number()).doubleValue();
-            return in.at(start, () -> new Filter.GeoRadius(path, center, radiusMeters));
+            return checked(start, new Filter.GeoRadius(path, center, radiusMeters));
         }
         if (in.accept("box", "(")) {
             GeoPoint topLeft = comma(location());
@@ -198,7 +205,7 @@ public final class WhereParser {
             if (!ring.getFirst().equals(ring.getLast())) {
                 ring.add(ring.getFirst());
             }
-            return in.at(start, () -> new Filter.GeoPolygon(path, ring, List.of()));
+            return checked(start, new Filter.GeoPolygon(path, ring, List.of()));
         }
         throw in.expected("circle((lat, lon), metres), box((lat, lon), (lat, lon)) or polygon((lat, lon), ...)");
     }
@@ -210,7 +217,7 @@ public final class WhereParser {
         }
         double lat = comma(number()).doubleValue();
         double lon = closed(number()).doubleValue();
-        return in.at(start, () -> new GeoPoint(lat, lon));
+        return in.at(start, () -> ValueRules.check(new GeoPoint(lat, lon)));
     }
 
     private static Filter equalTo(PayloadPath path, Object value) {
@@ -326,7 +333,7 @@ public final class WhereParser {
     }
 
     private Filter negateIf(boolean negated, Filter filter) {
-        return negated ? in.at(in.position(), () -> Filter.not(filter)) : filter;
+        return negated ? checked(in.position(), Filter.not(filter)) : filter;
     }
 
     /** Parses the rest of a list, which may be empty, after its opening parenthesis. */

@@ -341,7 +341,7 @@ class CodecTest {
         PayloadIndex plain = PayloadIndex.of(IndexType.BOOL);
         CollectionSchema explicit = CollectionSchema.empty().withIndex("a", plain.explicitDefaults(List.of("type")));
         String entry = CatalogCodec.encodeSchema(explicit);
-        assertThat(LogDecoder.schema(entry)).isEqualTo(explicit);
+        assertThat(LogDecoder.schema(LogDecoder.catalogBody(entry))).isEqualTo(explicit);
     }
 
     @Test
@@ -357,7 +357,7 @@ class CodecTest {
                         json(
                                 "{hnsw_config: {m: 8}, metadata: {x: null, y: 2}, default_ef: 9, sparse_vectors: {w: {modifier: 'idf'}}}")));
         new Syntax<List<SchemaChange>>(
-                        tree -> LogDecoder.schemaChanges(Trees.toJson(tree)),
+                        tree -> LogDecoder.schemaChanges(LogDecoder.catalogBody(Trees.toJson(tree))),
                         list -> Trees.fromJson(CatalogCodec.encodeChanges(list)))
                 .check(CatalogCodec.encodeChanges(changes), changes);
         CollectionSchema schema = SchemaCodec.decode(

@@ -76,7 +76,8 @@ record Syntax<T>(Function<JsonNode, T> decoder, Function<T, JsonNode> encoder) {
                 assertThat(LogDecoder.updates(Arrays.copyOf(body, length))).containsExactly(update);
             }
             case CollectionSchema schema ->
-                assertThat(LogDecoder.schema(CatalogCodec.encodeSchema(schema))).isEqualTo(schema);
+                assertThat(LogDecoder.schema(LogDecoder.catalogBody(CatalogCodec.encodeSchema(schema))))
+                        .isEqualTo(schema);
             default -> {}
         }
     }

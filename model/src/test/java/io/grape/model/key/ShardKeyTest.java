@@ -15,6 +15,7 @@ import io.grape.model.json.Trees;
 import io.grape.model.json.UpdateCodec;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.log.UpdateBatches;
+import io.grape.model.rules.ValueRules;
 import io.grape.model.update.Update;
 import io.grape.model.update.Update.KeyChange;
 import java.util.HexFormat;
@@ -52,8 +53,8 @@ class ShardKeyTest {
 
     @Test
     void invalidKeysAreRejected() {
-        assertThatThrownBy(() -> ShardKey.of("é".repeat(513))).hasMessageContaining("1026");
-        assertThatThrownBy(() -> ShardKey.of("\ud800")).hasMessageContaining("surrogate");
+        assertThatThrownBy(() -> ValueRules.check(ShardKey.of("é".repeat(513)))).hasMessageContaining("1026");
+        assertThatThrownBy(() -> ValueRules.check(ShardKey.of("\ud800"))).hasMessageContaining("surrogate");
         assertThatThrownBy(() -> KeyedId.fromBytes(new byte[8], 0, 8)).isInstanceOf(ModelException.class);
         for (String json : List.of("-1", "1.5", "true", "18446744073709551616", "[null]", "[[1]]", "{\"target\":1}")) {
             assertThatThrownBy(() -> ShardKeyCodec.selector(Input.of(Trees.fromJson(json))), "%s", json)

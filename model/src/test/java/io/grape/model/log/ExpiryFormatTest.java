@@ -16,7 +16,7 @@ class ExpiryFormatTest {
     @Test
     void settingSurvivesTheLog() {
         String json = CatalogCodec.encodeSchema(schema);
-        assertThat(LogDecoder.schema(json)).isEqualTo(schema);
+        assertThat(LogDecoder.schema(LogDecoder.catalogBody(json))).isEqualTo(schema);
     }
 
     @Test
@@ -24,7 +24,7 @@ class ExpiryFormatTest {
         List<SchemaChange> changes =
                 List.of(new SchemaChange.SetExpiry(PayloadPath.parse("t")), new SchemaChange.SetExpiry(null));
         String json = CatalogCodec.encodeChanges(changes);
-        assertThat(LogDecoder.schemaChanges(json)).isEqualTo(changes);
+        assertThat(LogDecoder.schemaChanges(LogDecoder.catalogBody(json))).isEqualTo(changes);
     }
 
     @Test

@@ -71,7 +71,9 @@ class StrictRulesTest {
         CollectionSchema old = schema("max_timeout:7,sparse_config:{a:{max_length:1}}");
         String stored = CatalogCodec.encodeSchema(
                 SchemaCodec.decodeUpdate(patch).getFirst().applyTo(old));
-        assertThat(StrictMode.of(LogDecoder.schema(stored)).config().toString())
+        assertThat(StrictMode.of(LogDecoder.schema(LogDecoder.catalogBody(stored)))
+                        .config()
+                        .toString())
                 .contains("\"max_timeout\":7", "\"sparse_config\":{\"b\":{\"max_length\":2}}");
     }
 

@@ -2,6 +2,7 @@ package io.grape.cli;
 
 import io.grape.client.GrapeClient;
 import io.grape.model.json.SchemaCodec;
+import io.grape.model.rules.SchemaRules;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.SchemaChange;
@@ -86,7 +87,9 @@ final class CreateCommand extends ClientCommand {
 
     private CollectionSchema baseSchema() {
         if (json == null) {
-            return metric == null ? CollectionSchema.empty() : CollectionSchema.of(dimension, metric);
+            return metric == null
+                    ? CollectionSchema.empty()
+                    : SchemaRules.check(CollectionSchema.of(dimension, metric));
         }
         return JsonArguments.one("--schema", json, tree -> {
             CollectionSchema schema = SchemaCodec.decode(tree);

@@ -9,6 +9,7 @@ import io.grape.model.filter.Filter;
 import io.grape.model.json.Input;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.rules.UpdateRules;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import java.util.List;
@@ -59,13 +60,15 @@ final class PointChange {
             return JsonArguments.one(
                     "--set",
                     set,
-                    tree -> new Update.SetPayload(selector, Input.of(tree).payload(), null));
+                    tree -> UpdateRules.check(
+                            new Update.SetPayload(selector, Input.of(tree).payload(), null)));
         }
         if (overwrite != null) {
             return JsonArguments.one(
                     "--overwrite",
                     overwrite,
-                    tree -> new Update.OverwritePayload(selector, Input.of(tree).payload()));
+                    tree -> UpdateRules.check(
+                            new Update.OverwritePayload(selector, Input.of(tree).payload())));
         }
         if (unset != null) {
             return new Update.DeletePayload(selector, List.of(path("--unset", unset)));

@@ -4,6 +4,7 @@ import io.grape.model.PayloadPath;
 import io.grape.model.json.Input;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.rules.SchemaRules;
 import io.grape.model.schema.SchemaChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,8 @@ final class SchemaOptions {
         for (Assignment vector : vectors) {
             changes.add(ArgumentException.parsing(
                     "--vector " + vector.name(),
-                    () -> new SchemaChange.AddVector(vector.name(), VectorSpecs.parse(vector.value()))));
+                    () -> SchemaRules.check(
+                            new SchemaChange.AddVector(vector.name(), VectorSpecs.parse(vector.value())))));
         }
         for (Assignment index : indexes) {
             changes.add(ArgumentException.parsing("--index " + index.name(), () -> createIndex(index)));
@@ -68,7 +70,8 @@ final class SchemaOptions {
             changes.add(JsonArguments.one(
                     "--metadata",
                     metadata,
-                    tree -> new SchemaChange.SetMetadata(Input.of(tree).payload())));
+                    tree -> SchemaRules.check(
+                            new SchemaChange.SetMetadata(Input.of(tree).payload()))));
         }
         return changes;
     }

@@ -8,6 +8,7 @@ import io.grape.model.PointId;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.SchemaInvariants;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -137,7 +138,9 @@ final class SnapshotFormat {
         long digest = ranges.stream().mapToLong(range -> range.digest().sum()).sum();
         require(wrap(end).getLong() == digest, "points are missing");
         try {
-            return new Manifest.Entry(LogDecoder.definition(Arrays.copyOfRange(end, Long.BYTES, end.length)), ranges);
+            CollectionDefinition definition = LogDecoder.definition(Arrays.copyOfRange(end, Long.BYTES, end.length));
+            SchemaInvariants.check(definition.schema());
+            return new Manifest.Entry(definition, ranges);
         } catch (RuntimeException invalid) {
             throw damaged("its collection is invalid (" + invalid.getMessage() + ")");
         }

@@ -12,6 +12,7 @@ import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.PublishRequest;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.rules.SchemaRules;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
@@ -117,6 +118,7 @@ public final class CatalogClient {
 
     public CollectionInfo create(String name, CollectionSchema schema, boolean mustBeNew) {
         Names.checkCollection(name);
+        SchemaRules.check(schema);
         return commit(router.request().createCollection(name, schema, mustBeNew), () -> get(name));
     }
 
@@ -181,10 +183,12 @@ public final class CatalogClient {
     }
 
     public CollectionInfo alter(CollectionInfo info, List<SchemaChange> changes) {
+        changes.forEach(SchemaRules::check);
         return commit(router.request().alterCollection(info, changes), () -> refresh(info));
     }
 
     public void updateAliases(List<AliasAction> actions) {
+        actions.forEach(SchemaRules::check);
         commit(router.request().updateAliases(actions), () -> awaitPropagation(""));
     }
 

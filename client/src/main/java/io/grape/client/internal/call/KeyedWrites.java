@@ -7,6 +7,7 @@ import io.grape.model.key.ShardKey;
 import io.grape.model.key.ShardKeySelector;
 import io.grape.model.key.StoredIds;
 import io.grape.model.log.UpdateBatches;
+import io.grape.model.rules.UpdateRules;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ public final class KeyedWrites {
         for (Update given : operations) {
             Update operation =
                     Updates.shardKeys(given) == null && defaultKeys != null ? given.shardKey(defaultKeys) : given;
+            UpdateRules.check(operation);
             if (Updates.shardKeys(operation) instanceof ShardKeySelector.Keys listed) {
                 if (listed.keys().size() > 1) {
                     repeatedBytes += (listed.keys().size() - 1L) * UpdateBatches.maxSize(Updates.unkeyed(operation));

@@ -38,6 +38,7 @@ import io.grape.model.stage.StageCodec;
 import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StageResult;
 import io.grape.model.stage.StageResultCodec;
+import io.grape.model.stage.StageRules;
 import io.grape.model.strict.StrictRules;
 import io.grape.shards.ShardTable;
 import java.util.ArrayList;
@@ -176,6 +177,7 @@ public final class QueryCall implements StageTransport {
     /** Sends stages as a plain message without waiting, or returns null if they need a {@code Query}. */
     @Nullable
     CompletableFuture<Map<Position, List<StageResult>>> trySendPlain(List<Stage> stages) {
+        stages.forEach(StageRules::check); // Every stage passes here first.
         PlainRead read = new MessageChoice(router, collection).plainRead(stages, options);
         return read == null ? null : call(read.request().toShards(shardsOf(stages)), read.decoder());
     }

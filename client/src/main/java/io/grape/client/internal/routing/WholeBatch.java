@@ -10,6 +10,7 @@ import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.log.UpdateBatches;
+import io.grape.model.rules.ValueRules;
 import io.grape.model.update.Update;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -91,7 +92,8 @@ record WholeBatch(CollectionInfo collection, List<PointId> ids, List<Update> upd
                 batch.copyPayload(position, new UnsafeBuffer(payload), 0);
                 Payloads.checkText(payload);
             }
-            return new Point(id, Map.of(Vector.DEFAULT_NAME, Vector.dense(vector)), Payloads.parse(payload));
+            return new Point(
+                    id, Map.of(Vector.DEFAULT_NAME, ValueRules.check(Vector.dense(vector))), Payloads.parse(payload));
         } catch (ModelException invalid) {
             throw invalid.withMessage("point " + id + ": " + invalid.getMessage());
         }

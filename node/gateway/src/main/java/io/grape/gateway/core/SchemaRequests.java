@@ -2,6 +2,7 @@ package io.grape.gateway.core;
 
 import io.grape.model.ModelException;
 import io.grape.model.json.SchemaCodec;
+import io.grape.model.rules.SchemaRules;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
@@ -28,7 +29,7 @@ public final class SchemaRequests {
     public static SchemaChange addVector(String name, JsonNode body) {
         VectorSpec spec = SchemaCodec.decodeVector(TuningOptions.check(body));
         checkName(name, spec);
-        return new SchemaChange.AddVector(name, spec);
+        return SchemaRules.check(new SchemaChange.AddVector(name, spec));
     }
 
     /** Decodes the body that creates a payload index, and records the members that collection info would otherwise omit. */

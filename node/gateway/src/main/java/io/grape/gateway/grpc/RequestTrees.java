@@ -10,6 +10,7 @@ import io.grape.model.Vector;
 import io.grape.model.json.PackedArray;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.rules.ValueRules;
 import io.qdrant.client.grpc.Common;
 import io.qdrant.client.grpc.JsonWithInt.Value;
 import io.qdrant.client.grpc.Points;
@@ -239,7 +240,7 @@ public final class RequestTrees {
         int dimension = data.length / count;
         float[][] rows = new float[count][];
         Arrays.setAll(rows, row -> Arrays.copyOfRange(data, row * dimension, (row + 1) * dimension));
-        return PointCodec.encodeVector(Vector.multi(rows));
+        return PointCodec.encodeVector(ValueRules.check(Vector.multi(rows)));
     }
 
     private static JsonNode sparse(JsonNode indices, JsonNode values) {

@@ -14,6 +14,7 @@ import io.grape.model.PayloadPath;
 import io.grape.model.json.Input;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.rules.SchemaRules;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorSpec;
 import java.util.List;
@@ -75,7 +76,7 @@ final class CollectionRoutes {
 
     private static SchemaChange addVector(RestCall call) {
         VectorSpec spec = SchemaCodec.decodeVector(TuningOptions.check(call.body()));
-        return call.path("vector", name -> new SchemaChange.AddVector(name, spec));
+        return call.path("vector", name -> SchemaRules.check(new SchemaChange.AddVector(name, spec)));
     }
 
     private static JsonNode list(RestCall call) {

@@ -59,7 +59,7 @@ final class FieldListCodec {
             }
             List<FieldKey> fields = new ArrayList<>();
             for (int remaining = in.readUnsignedShort(); remaining > 0; remaining--) {
-                fields.add(new FieldKey(PayloadPath.parse(in.readUTF()), IndexType.valueOf(in.readUTF())));
+                fields.add(new FieldKey(PayloadPath.parseStored(in.readUTF()), IndexType.valueOf(in.readUTF())));
             }
             if ((int) crc.getValue() != in.readInt()) {
                 throw new IOException("checksum mismatch in the list of automatic indexes");

@@ -2,6 +2,7 @@ package io.grape.query.stage;
 
 import io.grape.model.Vector;
 import io.grape.model.query.Query;
+import io.grape.model.rules.ValueRules;
 import io.grape.model.schema.Metric;
 import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Similarity;
@@ -175,11 +176,12 @@ final class Examples {
     static Vector average(List<Vector> examples, int positives) {
         int negatives = examples.size() - positives;
         IntToDoubleFunction weights = i -> i < positives ? (negatives == 0 ? 1.0 : 2.0) / positives : -1.0 / negatives;
-        return switch (examples.getFirst()) {
+        Vector average = switch (examples.getFirst()) {
             case Vector.Dense first -> denseSum(examples, weights, first.values().length);
             case Vector.Multi _ -> concatenate(examples, positives);
             default -> sparseSum(examples, weights);
         };
+        return ValueRules.check(average); // A sum can overflow.
     }
 
     private static Vector denseSum(List<Vector> examples, IntToDoubleFunction weights, int dimension) {

@@ -7,6 +7,7 @@ import io.grape.model.VectorInput;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
+import io.grape.model.rules.ValueRules;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
@@ -107,7 +108,7 @@ final class VectorQuery {
                         .get(Arrays.binarySearch(indices, Integer.toUnsignedLong(sparse.indices()[i])));
                 weights[i] *= (float) StrictMath.log1p((statistics.points() - frequency + 0.5) / (frequency + 0.5));
             }
-            return Vector.sparse(sparse.indices(), weights);
+            return ValueRules.check(Vector.sparse(sparse.indices(), weights));
         });
     }
 

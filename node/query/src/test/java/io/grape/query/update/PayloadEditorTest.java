@@ -3,9 +3,9 @@ package io.grape.query.update;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.model.Checks;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
+import io.grape.model.json.Input;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +22,7 @@ class PayloadEditorTest {
             case "set" -> editor.set((ObjectNode) value, path == null ? null : PayloadPath.parse(path));
             case "delete" -> editor.delete(PayloadPath.parse(path));
             case "append" -> editor.append(PayloadPath.parse(path), List.of(value));
-            default -> editor.increment(PayloadPath.parse(path), Checks.longOrDouble("delta", value.numberValue()));
+            default -> editor.increment(PayloadPath.parse(path), Input.of(value).number());
         }
         return payload.toString();
     }

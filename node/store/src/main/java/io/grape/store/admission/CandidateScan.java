@@ -5,7 +5,6 @@ import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
-import io.grape.model.Validation;
 import io.grape.model.update.Update;
 import io.grape.query.filter.PayloadReader;
 import io.grape.query.trace.RequestTrace;
@@ -71,7 +70,7 @@ public final class CandidateScan {
      */
     public boolean runSlice() {
         try {
-            return Validation.skippedIn(this::advance);
+            return advance();
         } catch (DamagedPointException needed) {
             throw DamagedPoints.error(Objects.requireNonNull(pass).collection, needed);
         } catch (VectorsException ex) {

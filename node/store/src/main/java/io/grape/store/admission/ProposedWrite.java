@@ -68,7 +68,7 @@ final class ProposedWrite {
 
     /** Prepares the {@link #points}, or throws if their shard key is malformed. */
     void readPoints() {
-        points.wrap(request);
+        points.wrapChecked(request);
     }
 
     ListedPoints points() {

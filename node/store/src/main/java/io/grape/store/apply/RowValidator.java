@@ -67,6 +67,7 @@ final class RowValidator {
         PointId stored = new PointId(row.idHigh(), row.idLow());
         if (row.has(Column.SHARD_KEY.id())) {
             ShardKey key = KeyedRows.key(row);
+            checkLength(key);
             return row.columnIds().length == 1
                     && row.hasOpaque(Column.SHARD_KEY, key.toBytes())
                     && new StoredIds(key).keyRecord().equals(stored);
@@ -75,8 +76,14 @@ final class RowValidator {
             return false;
         }
         KeyedId point = KeyedRows.identity(row);
+        checkLength(point.key());
         return row.hasOpaque(Column.KEYED_ID, point.toBytes())
                 && new StoredIds(point.key()).of(point.id()).equals(stored);
+    }
+
+    private static void checkLength(ShardKey key) {
+        int bytesAfterTag = key.toBytes().length - 1;
+        Checks.range("length of a shard key in bytes", bytesAfterTag, 0, ShardKey.MAX_BYTES);
     }
 
     private boolean isValidDense(Row row, Column column) {

@@ -5,7 +5,6 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.UpdateDecoder;
-import io.grape.model.Validation;
 import io.grape.model.log.LogDecoder;
 import io.grape.query.trace.RequestTrace;
 import io.grape.query.update.CompiledBatch;
@@ -57,7 +56,7 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
         decoder.wrapOperations(body);
         CompiledBatch batch;
         try {
-            batch = Validation.skippedIn(() -> new CompiledBatch(LogDecoder.updates(body), collection.schema()));
+            batch = new CompiledBatch(LogDecoder.updates(body), collection.schema());
         } catch (GrapeException invalid) {
             outcome.finishRejected(invalid);
             return;

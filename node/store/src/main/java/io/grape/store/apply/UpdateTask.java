@@ -3,7 +3,6 @@ package io.grape.store.apply;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
-import io.grape.model.Validation;
 import io.grape.query.trace.RequestTrace;
 import io.grape.query.update.CompiledBatch;
 import io.grape.query.update.PointDraft;
@@ -98,8 +97,8 @@ final class UpdateTask implements EntryTask {
         trace.resume();
         StoreView view = collection.store().writerView();
         long rowsBefore = view.rowsRead();
-        // The steps and index lookups derive paths, filters and vectors from those of the entry.
-        boolean isDone = Validation.skippedIn(this::advance);
+
+        boolean isDone = advance();
         trace.addRowsRead(view.rowsRead() - rowsBefore);
         trace.pause();
         // The cost of a write by id follows from its size, and a bulk load would fill the log.

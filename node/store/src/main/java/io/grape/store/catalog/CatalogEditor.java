@@ -12,8 +12,10 @@ import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionDefinition.Drop;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Names;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.SchemaInvariants;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorColumn;
@@ -75,6 +77,7 @@ public final class CatalogEditor {
 
     /** Creates a collection. Unless {@code mustBeNew}, a matching existing one is accepted. */
     public void create(String name, CollectionSchema schema, boolean mustBeNew) {
+        SchemaInvariants.check(schema);
         CollectionDescriptor existing = base.byName(name);
         if (existing != null && existing.name().equals(name) && !mustBeNew) {
             if (satisfies(existing.schema(), schema)) {
@@ -234,6 +237,7 @@ public final class CatalogEditor {
         Map<Integer, List<String>> aliasesById = new HashMap<>();
         targets.forEach((alias, id) ->
                 aliasesById.computeIfAbsent(id, _ -> new ArrayList<>()).add(alias));
+        targets.keySet().forEach(Names::checkCollection);
         for (CollectionDescriptor collection : base.live()) {
             if (targets.containsKey(collection.name())) {
                 checkUnused(collection.name(), "cannot create alias");

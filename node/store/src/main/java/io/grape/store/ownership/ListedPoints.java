@@ -5,6 +5,7 @@ import io.grape.model.PointId;
 import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
+import io.grape.model.rules.ValueRules;
 import io.grape.platform.HotPath;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,16 @@ public final class ListedPoints {
         storedIds = NO_IDS;
         if (listing.hasShardKey()) {
             readKey();
+        }
+        return this;
+    }
+
+    /** Like {@link #wrap}, for a request that has not entered the log, whose shard key must also meet the rules. */
+    @HotPath
+    public ListedPoints wrapChecked(RequestView listing) {
+        wrap(listing);
+        if (key != null) {
+            ValueRules.check(key.key());
         }
         return this;
     }

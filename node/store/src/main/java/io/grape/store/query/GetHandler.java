@@ -76,7 +76,7 @@ final class GetHandler implements ReadHandler {
         if (request.hasShardKey() != ShardHash.isByKey(request.collectionId())) {
             return Rejections.shardingMismatch(request);
         }
-        int count = points.wrap(request).count();
+        int count = points.wrapChecked(request).count();
         if (count == 0 || count > context.limits().maxBatchPoints()) {
             return Rejections.invalidBatchSize(
                     request, count, "points", context.limits().maxBatchPoints());

@@ -7,6 +7,7 @@ import io.grape.model.filter.Filter;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
 import io.grape.model.log.SearchFilters;
+import io.grape.model.rules.ValueRules;
 import io.grape.model.stage.StagePlan;
 import io.grape.platform.HotPath;
 import io.grape.query.filter.KeyedRows;
@@ -109,7 +110,7 @@ final class SearchHandler implements ReadHandler {
         }
         byte[] encoded = new byte[search.shardKeyLength()];
         search.getShardKey(encoded, 0, encoded.length);
-        return new StoredIds(ShardKey.fromBytes(encoded, 0, encoded.length));
+        return new StoredIds(ValueRules.check(ShardKey.fromBytes(encoded, 0, encoded.length)));
     }
 
     @HotPath

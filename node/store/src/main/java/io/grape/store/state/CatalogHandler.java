@@ -13,7 +13,9 @@ import io.grape.codecs.sbe.PublishCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UndropCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
+import io.grape.model.json.Input;
 import io.grape.model.log.LogDecoder;
+import io.grape.model.rules.SchemaRules;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionDefinition.Drop;
 import io.grape.model.schema.CollectionSchema;
@@ -54,13 +56,22 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     private interface Edit {
         void applyTo(CatalogEditor editor);
 
+        /** Runs the rules, and rejects what the decoder has ignored. Only before the log. */
+        default void check() {}
+
         /** Returns the collection options that the request sets. */
         default Stream<ObjectNode> options() {
             return Stream.empty();
         }
     }
 
-    private record Create(String name, CollectionSchema schema, boolean mustBeNew) implements Edit {
+    private record Create(String name, CollectionSchema schema, boolean mustBeNew, Input body) implements Edit {
+        @Override
+        public void check() {
+            body.rejectIgnored();
+            SchemaRules.check(schema);
+        }
+
         @Override
         public Stream<ObjectNode> options() {
             return Stream.of(schema.options());
@@ -72,7 +83,14 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
         }
     }
 
-    private record Alter(int collectionId, List<SchemaChange> changes) implements Edit {
+    private record Alter(int collectionId, List<SchemaChange> changes, Input body) implements Edit {
+        @Override
+        public void check() {
+            body.rejectIgnored();
+            changes.forEach(SchemaRules::check);
+            changes.forEach(StrictSchemas::checkKnown);
+        }
+
         @Override
         public Stream<ObjectNode> options() {
             return changes.stream()
@@ -86,11 +104,25 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
         }
     }
 
+    private record ChangeAliases(List<AliasAction> actions, Input body) implements Edit {
+        @Override
+        public void check() {
+            body.rejectIgnored();
+            actions.forEach(SchemaRules::check);
+        }
+
+        @Override
+        public void applyTo(CatalogEditor editor) {
+            editor.updateAliases(actions);
+        }
+    }
+
     @Override
     public ErrorCode validate(RequestView request, StateMachine state, NodeLimits limits) {
         try {
             CatalogEditor.checkSize("the catalog change", request.length(), CatalogEditor.MAX_DEFINITION_BYTES);
             Edit edit = decode(request);
+            edit.check();
             edit.options().forEach(StrictSchemas::checkOptions);
             CollectionDescriptor target = state.catalog().live(request.collectionId());
             if (edit instanceof Alter alter && target != null) {
@@ -135,8 +167,8 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
                 CreateCollectionDecoder create = request.decode(new CreateCollectionDecoder());
                 String name = create.name();
                 Names.checkCollection(name);
-                CollectionSchema schema = LogDecoder.schema(create.schema());
-                yield new Create(name, schema, create.mustBeNew() == BooleanType.TRUE);
+                Input body = LogDecoder.catalogBody(create.schema());
+                yield new Create(name, LogDecoder.schema(body), create.mustBeNew() == BooleanType.TRUE, body);
             }
             case DROP_COLLECTION -> {
                 DropCollectionDecoder drop = request.decode(new DropCollectionDecoder());
@@ -165,14 +197,14 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
                 yield editor -> editor.publish(id, publish, period, message.emptyCollectionId());
             }
             case ALTER_COLLECTION -> {
-                List<SchemaChange> changes = LogDecoder.schemaChanges(
+                Input body = LogDecoder.catalogBody(
                         request.decode(new AlterCollectionDecoder()).changes());
-                yield new Alter(id, changes);
+                yield new Alter(id, LogDecoder.schemaChanges(body), body);
             }
             case UPDATE_ALIASES -> {
-                List<AliasAction> actions = LogDecoder.aliasActions(
+                Input body = LogDecoder.catalogBody(
                         request.decode(new UpdateAliasesDecoder()).actions());
-                yield editor -> editor.updateAliases(actions);
+                yield new ChangeAliases(LogDecoder.aliasActions(body), body);
             }
             default -> throw new IllegalArgumentException(request.operation() + " does not change the catalog");
         };

@@ -23,6 +23,15 @@ final class StrictSchemas {
         }
     }
 
+    /** Rejects a change of a setting that this node would not enforce. Only the schema of an old backup may have one. */
+    static void checkKnown(SchemaChange change) {
+        if (change instanceof SchemaChange.SetOptions set && set.options().hasNonNull(StrictMode.OPTION)) {
+            Input settings = Input.stored(set.options()).get(StrictMode.OPTION);
+            var _ = StrictModeCodec.decode(settings);
+            settings.rejectIgnored();
+        }
+    }
+
     /** Replacing an index is always allowed, so the retry of an applied change passes. */
     static void checkIndexCount(List<SchemaChange> changes, CollectionSchema schema) {
         StrictMode mode = StrictMode.of(schema);

@@ -53,7 +53,8 @@ class MalformedUpdatesTest {
                 .filter(body -> body.length > 0 && body.length < 4_000)
                 .toList();
         String create = GoldenFiles.lines("log-writes.tsv").get(1);
-        CollectionSchema schema = LogDecoder.schema(create.substring(create.indexOf('{'), create.indexOf('\t')));
+        CollectionSchema schema =
+                LogDecoder.schema(LogDecoder.catalogBody(create.substring(create.indexOf('{'), create.indexOf('\t'))));
         int applied = 0;
         try (LeaderFixture leader = new LeaderFixture(directory, schema)) {
             for (int i = 0; i < scaled(4_000); i++) {

@@ -1,5 +1,7 @@
 package io.grape.store.request;
 
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.AlterCollectionEncoder;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
 import io.grape.codecs.sbe.DeleteEncoder;
@@ -89,6 +91,27 @@ public final class Requests {
                 .putCandidates(new byte[0], 0, 0)
                 .limit();
         return this;
+    }
+
+    public Requests alter(long client, long sequence, int collectionId, String changes) {
+        length = new AlterCollectionEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .sessionId(SESSION)
+                .correlationId(sequence)
+                .clientId(client)
+                .sequence(sequence)
+                .acknowledgedThrough(0)
+                .knownIndex(knownIndex)
+                .collectionId(collectionId)
+                .changes(changes)
+                .limit();
+        return this;
+    }
+
+    public RequestView view() {
+        RequestView view = new RequestView();
+        view.tryWrap(buffer, 0, length);
+        return view;
     }
 
     public Requests drop(long client, long sequence, int collectionId) {

@@ -8,6 +8,7 @@ import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.key.ShardKey;
+import io.grape.model.rules.ValueRules;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -174,7 +175,8 @@ public final class InputRow {
                         case float[][] rows -> Vector.multi(rows);
                         default -> Vector.dense((float[]) vector);
                     }));
-            point = new Point(id(), converted, payload == null ? Payloads.empty() : Payloads.parse(payload));
+            point = ValueRules.check(
+                    new Point(id(), converted, payload == null ? Payloads.empty() : Payloads.parse(payload)));
         }
         return point;
     }

@@ -6,6 +6,7 @@ import io.grape.mapping.Ids;
 import io.grape.mapping.Suggestions;
 import io.grape.mapping.VectorField;
 import io.grape.model.key.ShardKey;
+import io.grape.model.rules.SchemaRules;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.SchemaChange;
@@ -211,6 +212,7 @@ public final class Inputs {
                                     spec.idf(),
                                     spec.options()));
         }
+        SchemaRules.check(schema);
         if (exported == null) {
             return schema;
         }

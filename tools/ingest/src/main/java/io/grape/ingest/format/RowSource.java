@@ -11,6 +11,7 @@ import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.model.PointId;
 import io.grape.model.key.ShardKey;
+import io.grape.model.rules.ValueRules;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
@@ -162,7 +163,7 @@ public final class RowSource implements RowReader {
 
     /** Converts a result of {@link KeyValues}. */
     public static ShardKey shardKey(Object key) {
-        return key instanceof Long number ? ShardKey.of(number) : ShardKey.of((String) key);
+        return key instanceof Long number ? ShardKey.of(number) : ValueRules.check(ShardKey.of((String) key));
     }
 
     private void generateId(InputRow row) {

@@ -2,6 +2,7 @@ package io.grape.ingest.remote;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.rules.SchemaRules;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorSpec;
@@ -153,7 +154,7 @@ public final class PostgresSource implements RemoteSource {
         CollectionSchema schema = CollectionSchema.empty();
         for (Map.Entry<String, PostgresColumn> vector : mapping.vectors().entrySet()) {
             VectorSpec spec = spec(table, vector.getValue(), notes);
-            schema = schema.withVector(vector.getKey(), spec);
+            schema = SchemaRules.check(schema.withVector(vector.getKey(), spec));
         }
         long rows = table.estimatedRows() > 0
                 ? table.estimatedRows()

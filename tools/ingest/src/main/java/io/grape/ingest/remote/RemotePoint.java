@@ -4,6 +4,7 @@ import io.grape.mapping.MappingException;
 import io.grape.model.ModelException;
 import io.grape.model.Point;
 import io.grape.model.key.ShardKey;
+import io.grape.model.rules.ValueRules;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ public record RemotePoint(
     /** Runs a decoder, whose failure rejects only this point. */
     static RemotePoint decode(String cursor, @Nullable ShardKey shardKey, String id, Supplier<Point> decoder) {
         try {
-            return new RemotePoint(cursor, shardKey, decoder.get(), "");
+            return new RemotePoint(cursor, shardKey, ValueRules.check(decoder.get()), "");
         } catch (ModelException | MappingException invalid) {
             return new RemotePoint(cursor, shardKey, null, "id '" + id + "': " + invalid.getMessage());
         }
