@@ -86,6 +86,16 @@ class ScopedKeyTest {
     }
 
     @Test
+    void onlyRoutesAboutCollectionsAdmitScopedKeys() {
+        String aboutCollections = "/(collections|aliases|grape/v1/(caller|collections|dropped|filter|openapi)).*";
+        assertThat(Gateway.routes(new Backend(cluster.host(0), GatewaySettings.Limits.defaults())))
+                .filteredOn(route -> route.role() != null)
+                .allSatisfy(route -> assertThat(route.access().allowsScopedKeys())
+                        .as(route.path())
+                        .isEqualTo(route.path().matches(aboutCollections)));
+    }
+
+    @Test
     void everyRouteDeniesOtherCollectionsAndTheCluster() {
         List<String> open = new ArrayList<>();
         for (Route route : Gateway.routes(new Backend(cluster.host(0), GatewaySettings.Limits.defaults()))) {

@@ -3,6 +3,7 @@ package io.grape.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.http.Route;
@@ -155,7 +156,7 @@ class SecuredClusterTest {
     @Test
     @Order(Order.DEFAULT + 1)
     void revokingAKeyLeavesOtherKeysOfItsRoleWorking() throws IOException {
-        Route list = new Route("GET", "/collections", null, null);
+        Route list = new Route("GET", "/collections", Access.READ_CLUSTER, null);
         assertThat(status(list, cluster.key(Role.READ))).isEqualTo(200);
         List<ApiKey> keys = new ArrayList<>(KeyFile.read(directory.resolve("keys")));
         ApiKey.Generated replacement = ApiKey.generate("new", Role.READ, new SecureRandom());
@@ -163,7 +164,7 @@ class SecuredClusterTest {
         KeyFile.write(directory.resolve("keys"), keys);
         Wait.until(
                 "the key file to be reloaded",
-                () -> status(new Route("GET", "/migrations", null, null), cluster.key(Role.READ)) == 401
+                () -> status(new Route("GET", "/migrations", Access.READ_CLUSTER, null), cluster.key(Role.READ)) == 401
                         && status(list, replacement.token()) == 200);
         assertThat(status(list, replacement.token())).isEqualTo(200);
     }

@@ -2,7 +2,7 @@ package io.grape.gateway.admin;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.collection.QueryResult;
-import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Host;
 import io.grape.gateway.core.Operations;
@@ -42,36 +42,53 @@ public final class AdminRoutes {
     /** Returns the routes under {@code /grape/v1}. */
     public List<Route> routes() {
         return List.of(
-                route("GET", "/cluster", Role.READ, call -> service(call).cluster()),
-                route("GET", "/nodes", Role.READ, call -> service(call).members()),
-                route("PUT", "/nodes/{id}", Role.ADMIN, this::addNode),
-                route("DELETE", "/nodes/{id}", Role.ADMIN, this::removeNode),
-                route("POST", "/nodes/{id}/drain", Role.ADMIN, this::drainNode),
-                route("GET", "/shards", Role.READ, this::shards),
-                route("GET", "/rebalance", Role.ADMIN, call -> service(call).rebalanceStatus()),
-                route("POST", "/rebalance", Role.ADMIN, call -> service(call).runRebalance()),
+                route(
+                        "GET",
+                        "/cluster",
+                        Access.READ_CLUSTER,
+                        call -> service(call).cluster()),
+                route(
+                        "GET",
+                        "/nodes",
+                        Access.READ_CLUSTER,
+                        call -> service(call).members()),
+                route("PUT", "/nodes/{id}", Access.ADMIN_CLUSTER, this::addNode),
+                route("DELETE", "/nodes/{id}", Access.ADMIN_CLUSTER, this::removeNode),
+                route("POST", "/nodes/{id}/drain", Access.ADMIN_CLUSTER, this::drainNode),
+                route("GET", "/shards", Access.READ_CLUSTER, this::shards),
+                route(
+                        "GET",
+                        "/rebalance",
+                        Access.ADMIN_CLUSTER,
+                        call -> service(call).rebalanceStatus()),
+                route(
+                        "POST",
+                        "/rebalance",
+                        Access.ADMIN_CLUSTER,
+                        call -> service(call).runRebalance()),
                 route(
                         "GET",
                         "/rebalance/plan",
-                        Role.ADMIN,
+                        Access.ADMIN_CLUSTER,
                         call -> service(call).planRebalance()),
-                route("GET", "/collections", Role.READ, AdminRoutes::collections),
+                route("GET", "/collections", Access.READ_COLLECTIONS, AdminRoutes::collections),
                 route(
                         "GET",
                         "/collections/{name}",
-                        Role.READ,
+                        Access.READ_COLLECTIONS,
                         call -> CollectionSummary.of(collection(call).describe())),
-                route("GET", "/dropped", Role.READ, AdminRoutes::dropped),
-                route("POST", "/collections/{name}/undrop", Role.ADMIN, AdminRoutes::undrop),
-                Route.json("POST", PREFIX + "/collections/{name}/explain", Role.READ, AdminRoutes::explain),
-                Route.json("POST", PREFIX + "/filter", Role.READ, AdminRoutes::parseFilter),
-                Route.json("GET", PREFIX + "/caller", Role.READ, AdminRoutes::caller),
-                new Route("GET", PREFIX + "/sample", Role.READ, _ -> sample()),
-                new Route("GET", PREFIX + "/openapi.yaml", Role.READ, _ -> openApi()));
+                route("GET", "/dropped", Access.READ_COLLECTIONS, AdminRoutes::dropped),
+                route("POST", "/collections/{name}/undrop", Access.ADMIN_COLLECTIONS, AdminRoutes::undrop),
+                Route.json(
+                        "POST", PREFIX + "/collections/{name}/explain", Access.READ_COLLECTIONS, AdminRoutes::explain),
+                Route.json("POST", PREFIX + "/filter", Access.READ_COLLECTIONS, AdminRoutes::parseFilter),
+                Route.json("GET", PREFIX + "/caller", Access.READ_COLLECTIONS, AdminRoutes::caller),
+                new Route("GET", PREFIX + "/sample", Access.READ_CLUSTER, _ -> sample()),
+                new Route("GET", PREFIX + "/openapi.yaml", Access.READ_COLLECTIONS, _ -> openApi()));
     }
 
-    private static Route route(String method, String path, Role role, Function<Call, Object> result) {
-        return Route.json(method, PREFIX + path, role, result.andThen(AdminJson::encode));
+    private static Route route(String method, String path, Access access, Function<Call, Object> result) {
+        return Route.json(method, PREFIX + path, access, result.andThen(AdminJson::encode));
     }
 
     private AdminService service(Call call) {

@@ -1,5 +1,6 @@
 package io.grape.gateway.console;
 
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.http.Reply;
 import io.grape.gateway.http.Route;
@@ -29,8 +30,8 @@ public final class ConsoleRoutes {
     /** Returns the routes under {@code /dashboard}. */
     public static List<Route> routes() {
         return List.of(
-                new Route("GET", "/dashboard", null, _ -> file("index.html")),
-                new Route("GET", "/dashboard/{file}", null, call -> file(call.path("file"))));
+                new Route("GET", "/dashboard", Access.PUBLIC, _ -> file("index.html")),
+                new Route("GET", "/dashboard/{file}", Access.PUBLIC, call -> file(call.path("file"))));
     }
 
     private static Reply file(String name) {

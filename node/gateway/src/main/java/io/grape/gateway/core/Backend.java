@@ -64,11 +64,14 @@ public final class Backend implements AutoCloseable {
     /**
      * Checks a key without contacting the cluster, and audits a denial.
      *
-     * @param allowsScopedKeys whether the request reveals nothing but what the nodes return for the caller's key
      * @param request the HTTP method and path, or the gRPC method
      * @throws ApiException with 401 if the key is invalid, or 403 if its role or scope is insufficient
      */
-    public void authorize(String key, Role required, boolean allowsScopedKeys, String request) {
+    public void authorize(String key, Access access, String request) {
+        Role required = access.role();
+        if (required == null) {
+            return;
+        }
         Principal caller = host.authenticate(key);
         if (caller == null) {
             host.onDenied(Principal.UNKNOWN, request, ErrorCode.AUTHENTICATION_FAILED);
@@ -82,7 +85,7 @@ public final class Backend implements AutoCloseable {
                     request,
                     "the API key has the role " + caller.role() + ", but the operation requires " + required);
         }
-        if (caller.isScoped() && !allowsScopedKeys) {
+        if (caller.isScoped() && !access.allowsScopedKeys()) {
             throw forbid(caller, request, caller.describeDenial(request));
         }
     }

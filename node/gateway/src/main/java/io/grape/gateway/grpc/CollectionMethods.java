@@ -1,6 +1,6 @@
 package io.grape.gateway.grpc;
 
-import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.SchemaRequests;
 import io.grape.gateway.core.ShardKeyOperations;
 import io.grape.gateway.core.TuningOptions;
@@ -18,31 +18,40 @@ final class CollectionMethods {
 
     static List<Rpc> all() {
         return List.of(
-                Rpc.of(CollectionsGrpc.getListMethod(), Role.READ, CollectionMethods::list),
-                Rpc.of(CollectionsGrpc.getGetMethod(), Role.READ, CollectionMethods::describe),
-                Rpc.of(CollectionsGrpc.getCollectionExistsMethod(), Role.READ, CollectionMethods::exists),
-                Rpc.of(CollectionsGrpc.getListAliasesMethod(), Role.READ, call -> aliases(call, null)),
+                Rpc.of(CollectionsGrpc.getListMethod(), Access.READ_COLLECTIONS, CollectionMethods::list),
+                Rpc.of(CollectionsGrpc.getGetMethod(), Access.READ_COLLECTIONS, CollectionMethods::describe),
+                Rpc.of(CollectionsGrpc.getCollectionExistsMethod(), Access.READ_COLLECTIONS, CollectionMethods::exists),
+                Rpc.of(CollectionsGrpc.getListAliasesMethod(), Access.READ_COLLECTIONS, call -> aliases(call, null)),
                 Rpc.of(
                         CollectionsGrpc.getListCollectionAliasesMethod(),
-                        Role.READ,
+                        Access.READ_COLLECTIONS,
                         call -> aliases(call, call.collection().describe().name())),
                 Rpc.of(
                         CollectionsGrpc.getListShardKeysMethod(),
-                        Role.READ,
+                        Access.READ_COLLECTIONS,
                         call -> call.reply(ShardKeyOperations.list(call.collection()))),
                 Rpc.of(
                         CollectionsGrpc.getCollectionClusterInfoMethod(),
-                        Role.READ,
+                        Access.READ_COLLECTIONS,
                         call -> call.reply(call.operations().cluster().of(call.collectionName()))),
-                Rpc.of(CollectionsGrpc.getCreateShardKeyMethod(), Role.WRITE, CollectionMethods::createShardKey),
-                Rpc.of(CollectionsGrpc.getDeleteShardKeyMethod(), Role.WRITE, CollectionMethods::deleteShardKey),
-                Rpc.of(CollectionsGrpc.getCreateMethod(), Role.ADMIN, CollectionMethods::create),
-                Rpc.of(CollectionsGrpc.getUpdateMethod(), Role.ADMIN, CollectionMethods::update),
+                Rpc.of(
+                        CollectionsGrpc.getCreateShardKeyMethod(),
+                        Access.WRITE_COLLECTIONS,
+                        CollectionMethods::createShardKey),
+                Rpc.of(
+                        CollectionsGrpc.getDeleteShardKeyMethod(),
+                        Access.WRITE_COLLECTIONS,
+                        CollectionMethods::deleteShardKey),
+                Rpc.of(CollectionsGrpc.getCreateMethod(), Access.ADMIN_COLLECTIONS, CollectionMethods::create),
+                Rpc.of(CollectionsGrpc.getUpdateMethod(), Access.ADMIN_COLLECTIONS, CollectionMethods::update),
                 Rpc.of(
                         CollectionsGrpc.getDeleteMethod(),
-                        Role.ADMIN,
+                        Access.ADMIN_COLLECTIONS,
                         call -> call.result(call.operations().drop(call.collectionName()))),
-                Rpc.of(CollectionsGrpc.getUpdateAliasesMethod(), Role.ADMIN, CollectionMethods::updateAliases));
+                Rpc.of(
+                        CollectionsGrpc.getUpdateAliasesMethod(),
+                        Access.ADMIN_COLLECTIONS,
+                        CollectionMethods::updateAliases));
     }
 
     private static void list(RpcCall call) {

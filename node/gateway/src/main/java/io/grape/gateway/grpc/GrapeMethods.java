@@ -6,9 +6,9 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.WriteResult;
-import io.grape.codecs.Role;
 import io.grape.gateway.admin.AdminJson;
 import io.grape.gateway.admin.AdminService;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Host;
 import io.grape.gateway.core.Operations;
 import io.grape.model.PayloadPath;
@@ -52,15 +52,15 @@ final class GrapeMethods {
                 rpc(
                         "Expiry",
                         "Get",
-                        Role.READ,
+                        Access.READ_COLLECTIONS,
                         call -> replyExpiry(call, call.collection().describe())),
-                rpc("Expiry", "Set", Role.ADMIN, GrapeMethods::setExpiry),
-                report("GetState", Role.READ, AdminService::cluster),
-                report("ListMembers", Role.READ, admin -> Map.of("members", admin.members())),
-                report("GetShards", Role.READ, AdminService::shards),
-                report("PlanRebalance", Role.ADMIN, AdminService::planRebalance),
-                report("RunRebalance", Role.ADMIN, AdminService::runRebalance),
-                report("GetRebalance", Role.ADMIN, AdminService::rebalanceStatus),
+                rpc("Expiry", "Set", Access.ADMIN_COLLECTIONS, GrapeMethods::setExpiry),
+                report("GetState", Access.READ_CLUSTER, AdminService::cluster),
+                report("ListMembers", Access.READ_CLUSTER, admin -> Map.of("members", admin.members())),
+                report("GetShards", Access.READ_CLUSTER, AdminService::shards),
+                report("PlanRebalance", Access.ADMIN_CLUSTER, AdminService::planRebalance),
+                report("RunRebalance", Access.ADMIN_CLUSTER, AdminService::runRebalance),
+                report("GetRebalance", Access.ADMIN_CLUSTER, AdminService::rebalanceStatus),
                 change(
                         "AddNode",
                         call -> admin(call)
@@ -73,7 +73,7 @@ final class GrapeMethods {
     }
 
     private static Rpc update(String method, Function<RpcCall, Update> decoder) {
-        return rpc("Updates", method, Role.WRITE, call -> {
+        return rpc("Updates", method, Access.WRITE_COLLECTIONS, call -> {
             WriteResult result = Operations.update(call.collection(), decoder.apply(call));
             call.reply("operation_id", Operations.operationId(result));
             call.reply("changed", result.changed());
@@ -93,12 +93,12 @@ final class GrapeMethods {
         }
     }
 
-    private Rpc report(String method, Role role, Function<AdminService, Object> report) {
-        return rpc("Cluster", method, role, call -> call.reply(AdminJson.encode(report.apply(admin(call)))));
+    private Rpc report(String method, Access access, Function<AdminService, Object> report) {
+        return rpc("Cluster", method, access, call -> call.reply(AdminJson.encode(report.apply(admin(call)))));
     }
 
     private static Rpc change(String method, Consumer<RpcCall> handler) {
-        return rpc("Cluster", method, Role.ADMIN, handler);
+        return rpc("Cluster", method, Access.ADMIN_CLUSTER, handler);
     }
 
     private AdminService admin(RpcCall call) {
@@ -109,13 +109,13 @@ final class GrapeMethods {
         return call.get("node_id").count();
     }
 
-    private static Rpc rpc(String service, String name, Role role, Consumer<RpcCall> handler) {
+    private static Rpc rpc(String service, String name, Access access, Consumer<RpcCall> handler) {
         Descriptors.MethodDescriptor method = PROTO.findServiceByName(service).findMethodByName(name);
         return new Rpc(
                 method,
                 DynamicMessage.getDefaultInstance(method.getInputType()),
                 DynamicMessage.getDefaultInstance(method.getOutputType()),
-                role,
+                access,
                 handler);
     }
 

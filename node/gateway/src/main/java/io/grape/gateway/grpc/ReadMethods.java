@@ -3,7 +3,7 @@ package io.grape.gateway.grpc;
 import com.google.protobuf.Message;
 import io.grape.client.CollectionClient;
 import io.grape.client.collection.ScrollPage;
-import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Operations;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.QueryCodec;
@@ -44,14 +44,14 @@ final class ReadMethods {
                 groups(PointsGrpc.getRecommendGroupsMethod(), QueryCodec::decodeRecommend),
                 matrix(PointsGrpc.getSearchMatrixPairsMethod(), PointMessages::pairs),
                 matrix(PointsGrpc.getSearchMatrixOffsetsMethod(), PointMessages::offsets),
-                Rpc.of(PointsGrpc.getGetMethod(), Role.READ, ReadMethods::retrieve),
-                Rpc.of(PointsGrpc.getScrollMethod(), Role.READ, ReadMethods::scroll),
-                Rpc.of(PointsGrpc.getCountMethod(), Role.READ, ReadMethods::count),
-                Rpc.of(PointsGrpc.getFacetMethod(), Role.READ, ReadMethods::facet));
+                Rpc.of(PointsGrpc.getGetMethod(), Access.READ_COLLECTIONS, ReadMethods::retrieve),
+                Rpc.of(PointsGrpc.getScrollMethod(), Access.READ_COLLECTIONS, ReadMethods::scroll),
+                Rpc.of(PointsGrpc.getCountMethod(), Access.READ_COLLECTIONS, ReadMethods::count),
+                Rpc.of(PointsGrpc.getFacetMethod(), Access.READ_COLLECTIONS, ReadMethods::facet));
     }
 
     private static Rpc query(MethodDescriptor<?, ?> stub, Function<JsonNode, QueryRequest> decoder) {
-        return Rpc.of(stub, Role.READ, call -> {
+        return Rpc.of(stub, Access.READ_COLLECTIONS, call -> {
             QueryRequest request = decoder.apply(call.body());
             call.result(PointMessages.scored(
                     collection(call, request, 1).query(request).hits()));
@@ -59,7 +59,7 @@ final class ReadMethods {
     }
 
     private static Rpc batch(MethodDescriptor<?, ?> stub, Function<JsonNode, QueryRequest> decoder) {
-        return Rpc.of(stub, Role.READ, call -> {
+        return Rpc.of(stub, Access.READ_COLLECTIONS, call -> {
             List<QueryRequest> requests = call.get("searches").list(search -> decoder.apply(search.node()));
             CollectionClient collection = call.collection();
             for (QueryRequest request : requests) {
@@ -74,7 +74,7 @@ final class ReadMethods {
     }
 
     private static Rpc groups(MethodDescriptor<?, ?> stub, Function<JsonNode, QueryRequest> decoder) {
-        return Rpc.of(stub, Role.READ, call -> {
+        return Rpc.of(stub, Access.READ_COLLECTIONS, call -> {
             GroupsRequest request = ReadCodec.decodeGroups(call.body(), decoder.apply(call.body()));
             call.result(PointMessages.groups(
                     collection(call, request.query(), request.groupSize()).queryGroups(request)));
@@ -87,7 +87,7 @@ final class ReadMethods {
     }
 
     private static Rpc matrix(MethodDescriptor<?, ?> stub, Function<DistanceMatrix, Message> encoder) {
-        return Rpc.of(stub, Role.READ, call -> {
+        return Rpc.of(stub, Access.READ_COLLECTIONS, call -> {
             MatrixRequest request = ReadCodec.decodeMatrix(call.body());
             long pairs = (long) request.sample() * request.limit();
             call.result(encoder.apply(call.collection(pairs, PayloadSelector.NONE, VectorSelector.NONE)

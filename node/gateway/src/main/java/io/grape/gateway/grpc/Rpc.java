@@ -3,6 +3,7 @@ package io.grape.gateway.grpc;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Message;
 import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
@@ -16,29 +17,35 @@ import org.jspecify.annotations.Nullable;
  * @param method its definition
  * @param request the empty request
  * @param response the empty response
- * @param role the role that it requires, or null if it needs no API key
+ * @param access the role and scope that a caller needs
  * @param handler executes a call and fills in its response; may block
  */
 record Rpc(
         Descriptors.MethodDescriptor method,
         Message request,
         Message response,
-        @Nullable Role role,
+        Access access,
         Consumer<RpcCall> handler) {
     /** Defines a method that has generated message classes. */
-    static Rpc of(MethodDescriptor<?, ?> stub, @Nullable Role role, Consumer<RpcCall> handler) {
+    static Rpc of(MethodDescriptor<?, ?> stub, Access access, Consumer<RpcCall> handler) {
         var schema = (ProtoMethodDescriptorSupplier) Objects.requireNonNull(stub.getSchemaDescriptor());
         return new Rpc(
                 schema.getMethodDescriptor(),
                 prototype(stub.getRequestMarshaller()),
                 prototype(stub.getResponseMarshaller()),
-                role,
+                access,
                 handler);
+    }
+
+    /** Returns the least role that may call the method, or null if it needs no key. */
+    @Nullable
+    Role role() {
+        return access.role();
     }
 
     /** Returns whether the method may change data or the cluster. */
     boolean mayWrite() {
-        return role != null && role != Role.READ;
+        return role() != null && role() != Role.READ;
     }
 
     /** Returns the name on the wire, such as {@code qdrant.Points/Query}. */

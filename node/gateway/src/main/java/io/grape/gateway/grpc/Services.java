@@ -5,7 +5,7 @@ import com.google.common.base.Suppliers;
 import com.google.protobuf.Descriptors;
 import grpc.health.v1.HealthCheck.HealthCheckResponse.ServingStatus;
 import grpc.health.v1.HealthGrpc;
-import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Backend;
 import io.grape.model.Checks;
@@ -53,18 +53,21 @@ final class Services extends HandlerRegistry {
         methods.addAll(ReadMethods.all());
         methods.addAll(WriteMethods.all());
         methods.addAll(new GrapeMethods(backend.host()).all());
-        methods.add(Rpc.of(QdrantGrpc.getHealthCheckMethod(), null, call -> {
+        methods.add(Rpc.of(QdrantGrpc.getHealthCheckMethod(), Access.PUBLIC, call -> {
             call.reply("title", Backend.TITLE);
             call.reply("version", Backend.QDRANT_VERSION);
         }));
         // Qdrant's files define the health service too, and reflection rejects a second definition.
-        methods.add(Rpc.of(HealthGrpc.getCheckMethod(), null, this::checkHealth));
+        methods.add(Rpc.of(HealthGrpc.getCheckMethod(), Access.PUBLIC, this::checkHealth));
         methods.addAll(SnapshotMethods.all());
         SnapshotsGrpc.getServiceDescriptor().getMethods().stream()
                 .filter(stub -> stub.getFullMethodName().endsWith("Full"))
-                .forEach(stub -> methods.add(unsupported(stub, "use collection snapshots or 'grape backup'")));
+                .forEach(stub -> methods.add(
+                        unsupported(stub, Access.READ_CLUSTER, "use collection snapshots or 'grape backup'")));
         methods.add(unsupported(
-                CollectionsGrpc.getUpdateCollectionClusterSetupMethod(), "use grape.v1.Cluster/RunRebalance"));
+                CollectionsGrpc.getUpdateCollectionClusterSetupMethod(),
+                Access.READ_COLLECTIONS,
+                "use grape.v1.Cluster/RunRebalance"));
         return methods;
     }
 
@@ -78,8 +81,8 @@ final class Services extends HandlerRegistry {
                 (backend.host().isReady() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING).getValueDescriptor());
     }
 
-    private static Rpc unsupported(MethodDescriptor<?, ?> stub, String equivalent) {
-        return Rpc.of(stub, Role.READ, _ -> {
+    private static Rpc unsupported(MethodDescriptor<?, ?> stub, Access access, String equivalent) {
+        return Rpc.of(stub, access, _ -> {
             throw ApiException.notImplemented(stub.getFullMethodName(), equivalent);
         });
     }
@@ -89,7 +92,8 @@ final class Services extends HandlerRegistry {
         Stream<ServerServiceDefinition> reflection = Stream.of(
                         ProtoReflectionServiceV1.newInstance(),
                         io.grpc.protobuf.services.ProtoReflectionService.newInstance())
-                .map(service -> ServerInterceptors.intercept(service, new Authorization(backend, Role.READ)));
+                .map(service ->
+                        ServerInterceptors.intercept(service, new Authorization(backend, Access.READ_COLLECTIONS)));
         Stream<ServerServiceDefinition> unary =
                 methods().stream()
                         .collect(Collectors.groupingBy(rpc -> rpc.method().getService()))

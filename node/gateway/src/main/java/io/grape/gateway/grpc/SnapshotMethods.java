@@ -1,7 +1,7 @@
 package io.grape.gateway.grpc;
 
 import com.google.protobuf.Timestamp;
-import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.SnapshotInfo;
 import io.grape.gateway.core.SnapshotJobs;
 import io.grape.gateway.core.SnapshotOperations;
@@ -15,9 +15,9 @@ final class SnapshotMethods {
 
     static List<Rpc> all() {
         return List.of(
-                Rpc.of(SnapshotsGrpc.getCreateMethod(), Role.ADMIN, SnapshotMethods::create),
-                Rpc.of(SnapshotsGrpc.getListMethod(), Role.ADMIN, SnapshotMethods::list),
-                Rpc.of(SnapshotsGrpc.getDeleteMethod(), Role.ADMIN, SnapshotMethods::delete));
+                Rpc.of(SnapshotsGrpc.getCreateMethod(), Access.ADMIN_COLLECTIONS, SnapshotMethods::create),
+                Rpc.of(SnapshotsGrpc.getListMethod(), Access.ADMIN_COLLECTIONS, SnapshotMethods::list),
+                Rpc.of(SnapshotsGrpc.getDeleteMethod(), Access.ADMIN_COLLECTIONS, SnapshotMethods::delete));
     }
 
     private static void create(RpcCall call) {

@@ -64,15 +64,12 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
             call.request(1);
             return new UnaryHandler(backend, rpc, call, headers);
         };
-        Role role = rpc.role();
         return ServerMethodDefinition.create(
                 MethodDescriptor.newBuilder(new RawRequest(), ProtoUtils.marshaller(rpc.response()))
                         .setType(MethodDescriptor.MethodType.UNARY)
                         .setFullMethodName(rpc.name())
                         .build(),
-                role == null
-                        ? handler
-                        : (call, headers) -> new Authorization(backend, role).interceptCall(call, headers, handler));
+                (call, headers) -> new Authorization(backend, rpc.access()).interceptCall(call, headers, handler));
     }
 
     @Override

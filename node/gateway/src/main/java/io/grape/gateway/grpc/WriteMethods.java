@@ -1,6 +1,6 @@
 package io.grape.gateway.grpc;
 
-import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.core.SchemaRequests;
 import io.grape.model.json.Input;
@@ -30,7 +30,7 @@ final class WriteMethods {
                 update(PointsGrpc.getOverwritePayloadMethod(), "overwrite_payload"),
                 update(PointsGrpc.getDeletePayloadMethod(), "delete_payload"),
                 update(PointsGrpc.getClearPayloadMethod(), "clear_payload"),
-                Rpc.of(PointsGrpc.getUpdateBatchMethod(), Role.WRITE, WriteMethods::batch),
+                Rpc.of(PointsGrpc.getUpdateBatchMethod(), Access.WRITE_COLLECTIONS, WriteMethods::batch),
                 alter(PointsGrpc.getCreateFieldIndexMethod(), WriteMethods::createIndex),
                 alter(
                         PointsGrpc.getDeleteFieldIndexMethod(),
@@ -46,7 +46,7 @@ final class WriteMethods {
     }
 
     private static Rpc update(MethodDescriptor<?, ?> stub, String operation) {
-        return Rpc.of(stub, Role.WRITE, call -> {
+        return Rpc.of(stub, Access.WRITE_COLLECTIONS, call -> {
             Update update = UpdateRequests.decode(operation, call.arguments());
             call.result(result(call, Operations.operationId(Operations.update(call.collection(), update))));
         });
@@ -59,7 +59,7 @@ final class WriteMethods {
     }
 
     private static Rpc alter(MethodDescriptor<?, ?> stub, Function<RpcCall, SchemaChange> decoder) {
-        return Rpc.of(stub, Role.ADMIN, call -> {
+        return Rpc.of(stub, Access.ADMIN_COLLECTIONS, call -> {
             SchemaChange change = decoder.apply(call);
             call.result(result(call, Operations.alter(call.collection(), change)));
         });

@@ -2,6 +2,7 @@ package io.grape.gateway.http;
 
 import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Backend;
@@ -168,16 +169,14 @@ final class Dispatcher extends Handler.Abstract {
             for (Router.Entry candidate : candidates) {
                 Route route = candidate.route();
                 if (route.method().equals(method)) {
-                    if (route.role() != null) {
-                        backend.authorize(key, route.role(), route.allowsScopedKeys(), method + " " + path);
-                    }
+                    backend.authorize(key, route.access(), method + " " + path);
                     role = route.role();
                     pattern = candidate.pattern();
                     query = parseQuery();
                     return route.handler().apply(this);
                 }
             }
-            backend.authorize(key, Role.READ, true, method + " " + path);
+            backend.authorize(key, Access.READ_COLLECTIONS, method + " " + path);
             if (candidates.isEmpty()) {
                 throw new ApiException(
                         404,

@@ -3,7 +3,7 @@ package io.grape.gateway.rest;
 import static io.grape.gateway.rest.RestCall.COLLECTION;
 import static io.grape.gateway.rest.RestCall.route;
 
-import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.Host;
 import io.grape.gateway.http.Route;
@@ -31,14 +31,14 @@ final class ClusterRoutes {
                 route(
                         "GET",
                         "/cluster",
-                        Role.READ,
+                        Access.READ_CLUSTER,
                         call -> call.operations().cluster().status()),
                 route(
                         "GET",
                         COLLECTION + "/cluster",
-                        Role.READ,
+                        Access.READ_COLLECTIONS,
                         call -> call.operations().cluster().of(call.name())),
-                route("GET", "/telemetry", Role.READ, this::telemetry));
+                route("GET", "/telemetry", Access.READ_CLUSTER, this::telemetry));
     }
 
     private JsonNode telemetry(RestCall call) {

@@ -4,7 +4,7 @@ import static io.grape.gateway.rest.RestCall.COLLECTION;
 import static io.grape.gateway.rest.RestCall.route;
 
 import io.grape.client.collection.CollectionInfo;
-import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.core.SchemaRequests;
 import io.grape.gateway.core.ShardKeyOperations;
@@ -29,35 +29,47 @@ final class CollectionRoutes {
 
     static List<Route> all() {
         return List.of(
-                route("GET", "/collections", Role.READ, CollectionRoutes::list),
-                route("GET", COLLECTION, Role.READ, call -> call.operations().describe(call.name())),
-                route("PUT", COLLECTION, Role.ADMIN, CollectionRoutes::create),
-                route("PATCH", COLLECTION, Role.ADMIN, CollectionRoutes::update),
+                route("GET", "/collections", Access.READ_COLLECTIONS, CollectionRoutes::list),
+                route(
+                        "GET",
+                        COLLECTION,
+                        Access.READ_COLLECTIONS,
+                        call -> call.operations().describe(call.name())),
+                route("PUT", COLLECTION, Access.ADMIN_COLLECTIONS, CollectionRoutes::create),
+                route("PATCH", COLLECTION, Access.ADMIN_COLLECTIONS, CollectionRoutes::update),
                 route(
                         "DELETE",
                         COLLECTION,
-                        Role.ADMIN,
+                        Access.ADMIN_COLLECTIONS,
                         call -> Trees.scalar(call.operations().drop(call.name()))),
                 route(
                         "GET",
                         COLLECTION + "/exists",
-                        Role.READ,
+                        Access.READ_COLLECTIONS,
                         call -> Trees.object().put("exists", call.operations().exists(call.name()))),
-                route("POST", "/collections/aliases", Role.ADMIN, CollectionRoutes::updateAliases),
+                route("POST", "/collections/aliases", Access.ADMIN_COLLECTIONS, CollectionRoutes::updateAliases),
                 route(
                         "GET",
                         "/aliases",
-                        Role.READ,
+                        Access.READ_COLLECTIONS,
                         call -> aliases(call.client().listCollections())),
                 route(
                         "GET",
                         COLLECTION + "/aliases",
-                        Role.READ,
+                        Access.READ_COLLECTIONS,
                         call -> aliases(List.of(
                                 call.client().fixedCollection(call.name()).info()))),
-                route("GET", COLLECTION + "/shards", Role.READ, call -> ShardKeyOperations.list(call.collection())),
-                route("PUT", COLLECTION + "/shards", Role.WRITE, CollectionRoutes::createShardKey),
-                route("POST", COLLECTION + "/shards/delete", Role.WRITE, CollectionRoutes::deleteShardKey),
+                route(
+                        "GET",
+                        COLLECTION + "/shards",
+                        Access.READ_COLLECTIONS,
+                        call -> ShardKeyOperations.list(call.collection())),
+                route("PUT", COLLECTION + "/shards", Access.WRITE_COLLECTIONS, CollectionRoutes::createShardKey),
+                route(
+                        "POST",
+                        COLLECTION + "/shards/delete",
+                        Access.WRITE_COLLECTIONS,
+                        CollectionRoutes::deleteShardKey),
                 alter("PUT", "/index", call -> SchemaRequests.createIndex(call.body())),
                 alter(
                         "DELETE",
@@ -68,7 +80,7 @@ final class CollectionRoutes {
     }
 
     private static Route alter(String method, String path, Function<RestCall, SchemaChange> decoder) {
-        return route(method, COLLECTION + path, Role.ADMIN, call -> {
+        return route(method, COLLECTION + path, Access.ADMIN_COLLECTIONS, call -> {
             SchemaChange change = decoder.apply(call);
             return call.updated(Operations.alter(call.collection(), change));
         });

@@ -3,7 +3,7 @@ package io.grape.gateway.rest;
 import io.grape.client.CollectionClient;
 import io.grape.client.collection.QueryResult;
 import io.grape.client.collection.ScrollPage;
-import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.http.Route;
@@ -42,8 +42,8 @@ final class ReadRoutes {
 
     static List<Route> all() {
         List<Route> routes = new ArrayList<>(List.of(
-                RestCall.route("GET", RestCall.POINTS + "/{id}", Role.READ, ReadRoutes::get),
-                RestCall.route("POST", RestCall.COLLECTION + "/facet", Role.READ, ReadRoutes::facet),
+                RestCall.route("GET", RestCall.POINTS + "/{id}", Access.READ_COLLECTIONS, ReadRoutes::get),
+                RestCall.route("POST", RestCall.COLLECTION + "/facet", Access.READ_COLLECTIONS, ReadRoutes::facet),
                 post("", call -> retrieve(call, ReadCodec.decodeRetrieve(call.body()))),
                 post("/scroll", ReadRoutes::scroll),
                 post("/count", ReadRoutes::count),
@@ -60,7 +60,7 @@ final class ReadRoutes {
     }
 
     private static Route post(String path, Function<RestCall, JsonNode> operation) {
-        return RestCall.route("POST", RestCall.POINTS + path, Role.READ, operation);
+        return RestCall.route("POST", RestCall.POINTS + path, Access.READ_COLLECTIONS, operation);
     }
 
     /** Returns the single and the batch route of one query syntax. */

@@ -4,6 +4,7 @@ import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.core.TimeLimit;
@@ -62,16 +63,16 @@ final class RestCall {
     }
 
     /** Returns a route that validates the parameters, enforces the timeout and wraps the result in the envelope. */
-    static Route route(String method, String path, Role role, Function<RestCall, JsonNode> operation) {
-        return Route.json(method, path, role, call -> {
+    static Route route(String method, String path, Access access, Function<RestCall, JsonNode> operation) {
+        return Route.json(method, path, access, call -> {
             boolean isDrop = method.equals("DELETE");
-            if (isDrop || role == Role.WRITE) {
+            if (isDrop || access.role() == Role.WRITE) {
                 rejectUnknown(call.queryNames());
             }
             if (isDrop) {
                 rejectBody(call.body());
             }
-            return new RestCall(call).run(operation, role != Role.READ && !method.equals("GET"));
+            return new RestCall(call).run(operation, access.role() != Role.READ && !method.equals("GET"));
         });
     }
 

@@ -1,6 +1,6 @@
 package io.grape.gateway.rest;
 
-import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.Host;
 import io.grape.gateway.http.Reply;
@@ -35,7 +35,7 @@ public final class RestRoutes {
                 new Route(
                         "GET",
                         "/",
-                        null,
+                        Access.PUBLIC,
                         _ -> Reply.json(
                                 200,
                                 Trees.object()
@@ -53,15 +53,18 @@ public final class RestRoutes {
                 new Route(
                         "GET",
                         "/metrics/shards",
-                        Role.READ,
+                        Access.READ_CLUSTER,
                         call -> reply(host.page(
                                 "/metrics/shards", call.query("top") == null ? "" : "top=" + call.query("top")))),
                 new Route(
-                        "GET", "/shards/{id}", Role.READ, call -> reply(host.page("/shards/" + call.path("id"), ""))));
+                        "GET",
+                        "/shards/{id}",
+                        Access.READ_CLUSTER,
+                        call -> reply(host.page("/shards/" + call.path("id"), ""))));
     }
 
     private static Route probe(Host host, String path, String pagePath, String success) {
-        return new Route("GET", path, null, _ -> {
+        return new Route("GET", path, Access.PUBLIC, _ -> {
             Host.Page page = host.page(pagePath, "");
             if (page.status() == 200) {
                 return Reply.text(200, success);
@@ -83,7 +86,7 @@ public final class RestRoutes {
     }
 
     private static Route page(Host host, String path) {
-        return new Route("GET", path, Role.READ, _ -> reply(host.page(path, "")));
+        return new Route("GET", path, Access.READ_CLUSTER, _ -> reply(host.page(path, "")));
     }
 
     private static Reply reply(Host.Page page) {

@@ -2,7 +2,7 @@ package io.grape.gateway.rest;
 
 import static io.grape.gateway.rest.RestCall.COLLECTION;
 
-import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.SnapshotInfo;
 import io.grape.gateway.core.SnapshotJobs;
@@ -45,12 +45,12 @@ final class SnapshotRoutes {
                 Route.json(
                         "GET",
                         SNAPSHOTS,
-                        Role.ADMIN,
+                        Access.ADMIN_COLLECTIONS,
                         call -> Trees.array(snapshots(call).list(), SnapshotRoutes::describe)),
                 job("POST", "", (_, snapshots) -> snapshots.create(), SnapshotRoutes::describe),
                 job("POST", "/upload", SnapshotRoutes::upload, Trees::scalar),
                 job("PUT", "/recover", SnapshotRoutes::recover, Trees::scalar),
-                new Route("GET", SNAPSHOTS + "/{file}", Role.ADMIN, SnapshotRoutes::download),
+                new Route("GET", SNAPSHOTS + "/{file}", Access.ADMIN_COLLECTIONS, SnapshotRoutes::download),
                 job("DELETE", "/{file}", SnapshotRoutes::delete, Trees::scalar));
     }
 
@@ -60,7 +60,7 @@ final class SnapshotRoutes {
             String path,
             BiFunction<Call, SnapshotOperations, Future<T>> start,
             Function<T, JsonNode> encoder) {
-        return new Route(method, SNAPSHOTS + path, Role.ADMIN, call -> {
+        return new Route(method, SNAPSHOTS + path, Access.ADMIN_COLLECTIONS, call -> {
             Future<T> job = start.apply(call, snapshots(call));
             boolean waits = !"false".equals(call.query("wait"));
             ObjectNode body = waits

@@ -1,6 +1,6 @@
 package io.grape.gateway.rest;
 
-import io.grape.codecs.Role;
+import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.http.Route;
 import io.grape.model.json.Trees;
@@ -25,11 +25,11 @@ final class WriteRoutes {
                 write("POST", "/payload/append", "append"),
                 write("PUT", "/vectors", "update_vectors"),
                 write("POST", "/vectors/delete", "delete_vectors"),
-                RestCall.route("POST", RestCall.POINTS + "/batch", Role.WRITE, WriteRoutes::batch));
+                RestCall.route("POST", RestCall.POINTS + "/batch", Access.WRITE_COLLECTIONS, WriteRoutes::batch));
     }
 
     private static Route write(String method, String path, String operation) {
-        return RestCall.route(method, RestCall.POINTS + path, Role.WRITE, call -> {
+        return RestCall.route(method, RestCall.POINTS + path, Access.WRITE_COLLECTIONS, call -> {
             Update update = UpdateRequests.decode(operation, call.body());
             return call.updated(Operations.operationId(Operations.update(call.collection(), update)));
         });

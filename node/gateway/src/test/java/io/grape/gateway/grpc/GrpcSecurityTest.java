@@ -44,6 +44,17 @@ class GrpcSecurityTest {
     }
 
     @Test
+    void onlyMethodsAboutCollectionsAdmitScopedKeys() {
+        String aboutCollections =
+                "(qdrant.(Collections|Points)|grape.v1.(Updates|Expiry))/.*|qdrant.Snapshots/(Create|List|Delete)";
+        assertThat(TextClient.METHODS)
+                .filteredOn(rpc -> rpc.role() != null)
+                .allSatisfy(rpc -> assertThat(rpc.access().allowsScopedKeys())
+                        .as(rpc.name())
+                        .isEqualTo(rpc.name().matches(aboutCollections)));
+    }
+
+    @Test
     void onlyHealthChecksWorkWithoutAValidKey() {
         Services services = new Services(new Backend(cluster.host(0), GatewaySettings.Limits.defaults()));
         try (TextClient client = new TextClient(cluster.gateway(0))) {

@@ -1,0 +1,38 @@
+package io.grape.gateway.core;
+
+import io.grape.codecs.Role;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The role and the scope of the API key that a route or gRPC method requires.
+ *
+ * <p>The {@code COLLECTIONS} levels admit a key that is limited to some collections. They suit only a handler that
+ * reveals nothing but what the nodes return for the caller's key.
+ */
+public enum Access {
+    /** Needs no key. */
+    PUBLIC(null, true),
+    READ_COLLECTIONS(Role.READ, true),
+    WRITE_COLLECTIONS(Role.WRITE, true),
+    ADMIN_COLLECTIONS(Role.ADMIN, true),
+    READ_CLUSTER(Role.READ, false),
+    ADMIN_CLUSTER(Role.ADMIN, false);
+
+    private final @Nullable Role role;
+    private final boolean allowsScopedKeys;
+
+    Access(@Nullable Role role, boolean allowsScopedKeys) {
+        this.role = role;
+        this.allowsScopedKeys = allowsScopedKeys;
+    }
+
+    /** Returns the least role of a caller, or null if no key is needed. */
+    public @Nullable Role role() {
+        return role;
+    }
+
+    /** Returns whether a key that is limited to some collections is admitted. */
+    public boolean allowsScopedKeys() {
+        return allowsScopedKeys;
+    }
+}
