@@ -3,7 +3,6 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.node.config.ConfigKey;
 import io.grape.node.config.ConfigKeys;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
@@ -62,7 +61,7 @@ class DeployFilesTest {
     @Test
     void environmentVariablesAndProbePathsExist() throws IOException {
         Set<String> variables = ConfigKeys.ALL.stream()
-                .map(ConfigKey::environmentVariable)
+                .map(setting -> ConfigKeys.variable(setting.key()))
                 .collect(Collectors.toCollection(HashSet::new));
         variables.add(ServerKey.VARIABLE);
         for (Path file : files(".yaml", "Dockerfile")) {

@@ -13,9 +13,11 @@ import io.grape.vectors.model.VectorsException;
  * @param seed seed of the random rotation; persisted, because the codes depend on it
  */
 public record GraphConfig(int dimension, int nodesPerFile, int efConstruction, int trainingRows, long seed) {
+    /** The rows on which the quantizer is trained by default. A graph cannot be built from fewer. */
+    public static final int DEFAULT_TRAINING_ROWS = 256;
+
     private static final long TARGET_FILE_BYTES = 256L << 20;
     private static final int DEFAULT_EF_CONSTRUCTION = 128;
-    private static final int DEFAULT_TRAINING_ROWS = 256;
     private static final long DEFAULT_SEED = 0x6772617065L;
 
     public GraphConfig {

@@ -1,43 +1,48 @@
 package io.grape.cluster.monitor;
 
-import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.planner.PlannerLimits;
+import io.grape.store.config.Setting;
+import io.grape.store.config.Setting.OnJoin;
+import io.grape.store.config.Settings;
 
 /**
  * Settings for shard rebalancing and replica consistency checks.
  *
- * @param automatic whether the metadata leader starts rebalancing automatically
- * @param mibPerSecond per-node limit on migration traffic in each direction, from 1 to 65,536
- * @param consistencyCheckSeconds interval between consistency checks of each group, or 0 to disable them
  * @param limits thresholds and cool-down of automatic rebalancing
  */
-public record BalanceSettings(boolean automatic, int mibPerSecond, int consistencyCheckSeconds, PlannerLimits limits) {
-    private static final int MAX_MIB_PER_SECOND = 65_536;
-    private static final int DEFAULT_MIB_PER_SECOND = 64;
-    private static final int DEFAULT_CONSISTENCY_CHECK_SECONDS = 3_600;
+public record BalanceSettings(
+        @Setting(
+                key = "rebalance.automatic",
+                defaultValue = "true",
+                onJoin = OnJoin.COPIED,
+                description = "Rebalance automatically when the groups' shard counts or loads deviate by over 10%")
+        boolean automatic,
 
-    /** Validates the settings. */
-    public BalanceSettings {
-        if (mibPerSecond < 1 || mibPerSecond > MAX_MIB_PER_SECOND) {
-            throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION,
-                    "rebalance.mib-per-s: " + mibPerSecond + " must be between 1 and " + MAX_MIB_PER_SECOND);
-        }
-        if (consistencyCheckSeconds < 0) {
-            throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION,
-                    "consistency-check.interval-s: " + consistencyCheckSeconds + " must not be negative");
-        }
-    }
+        @Setting(
+                key = "rebalance.mib-per-s",
+                defaultValue = "64",
+                min = 1,
+                max = 65_536,
+                description = "Maximum shard migration rate of a node in each direction; reduced while client latency "
+                        + "is elevated")
+        int mibPerSecond,
 
+        @Setting(
+                key = "consistency-check.interval-s",
+                defaultValue = "3600",
+                min = 0,
+                onJoin = OnJoin.COPIED,
+                description = "Interval between consistency checks of each group's replicas; 0 disables them")
+        int consistencyCheckSeconds,
+
+        PlannerLimits limits) {
     /** Uses the default planner limits. */
     public BalanceSettings(boolean automatic, int mibPerSecond, int consistencyCheckSeconds) {
         this(automatic, mibPerSecond, consistencyCheckSeconds, PlannerLimits.DEFAULT);
     }
 
-    /** Returns the defaults: automatic rebalancing, 64 MiB per second and hourly consistency checks. */
+    /** Returns the defaults. */
     public static BalanceSettings defaults() {
-        return new BalanceSettings(true, DEFAULT_MIB_PER_SECOND, DEFAULT_CONSISTENCY_CHECK_SECONDS);
+        return Settings.defaults(BalanceSettings.class, PlannerLimits.DEFAULT);
     }
 }

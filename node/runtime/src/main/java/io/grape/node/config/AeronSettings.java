@@ -1,29 +1,52 @@
 package io.grape.node.config;
 
 import io.grape.cluster.MemberConfig;
+import io.grape.store.config.Setting;
+import io.grape.store.config.Settings;
 import io.grape.transport.driver.IdleMode;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Media driver, idle strategy and CPU affinity settings.
- *
- * @param bind the {@code host:port} to listen on, or null for the node's advertised endpoint
- * @param external whether to use a driver that is already running in {@code directory}
- * @param directory the driver's directory, or null to let an embedded driver choose one
- * @param idle idle strategy of the node's threads and the embedded driver
- * @param processors maps thread names to the CPU to which each thread is pinned
- */
+/** Media driver, idle strategy and CPU affinity settings. */
 public record AeronSettings(
-        @Nullable String bind,
+        @Setting(
+                key = "aeron.bind",
+                syntax = "host:port",
+                description = "UDP address to listen on, such as 0.0.0.0:9410; if unset, the endpoint that the node "
+                        + "advertises")
+        @Nullable
+        String bind,
+
+        @Setting(
+                key = "aeron.external",
+                defaultValue = "false",
+                description = "Use the media driver that grape driver runs in aeron.directory; it does not limit "
+                        + "unauthenticated senders")
         boolean external,
-        @Nullable String directory,
+
+        @Setting(
+                key = "aeron.directory",
+                syntax = "path",
+                description = "Media driver directory; if unset, an embedded driver chooses one")
+        @Nullable
+        String directory,
+
+        @Setting(
+                key = "aeron.idle",
+                defaultValue = "backoff",
+                description = "Idle strategy of the node's threads and the embedded driver")
         IdleMode idle,
+
+        @Setting(
+                key = "threads.processors",
+                syntax = "map of numbers",
+                description = "Pins threads to Linux CPU numbers: query (the first worker), and either pipeline, sync "
+                        + "and apply (shared) or ingress, pipeline-N, sync-N and apply-N (dedicated)")
         Map<String, Integer> processors) {
 
-    /** Uses the backoff idle strategy and no CPU affinity. */
+    /** Uses the default idle strategy and no CPU affinity. */
     public AeronSettings(boolean external, @Nullable String directory) {
-        this(null, external, directory, IdleMode.BACKOFF, Map.of());
+        this(null, external, directory, embedded().idle(), Map.of());
     }
 
     /** Validates the settings and copies the map. Processor availability is checked at node startup. */
@@ -44,6 +67,6 @@ public record AeronSettings(
 
     /** Returns the default settings for an embedded driver. */
     public static AeronSettings embedded() {
-        return new AeronSettings(false, null);
+        return Settings.defaults(AeronSettings.class);
     }
 }

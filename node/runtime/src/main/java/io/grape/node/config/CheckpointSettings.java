@@ -1,43 +1,58 @@
 package io.grape.node.config;
 
-/**
- * Checkpoint triggers, log retention and snapshot transfer limits.
- *
- * @param entries number of applied entries that triggers a checkpoint
- * @param intervalSeconds elapsed time that triggers a checkpoint, unless only clock entries were applied
- * @param trailingEntries log entries retained before a checkpoint for lagging followers
- * @param trailingMib journal size above which fewer trailing entries are retained
- * @param sendMibPerSecond maximum snapshot send rate of a node, across all groups
- */
+import io.grape.store.config.Setting;
+import io.grape.store.config.Settings;
+
+/** Checkpoint triggers, log retention and snapshot transfer limits. */
 public record CheckpointSettings(
-        int entries, int intervalSeconds, int trailingEntries, int trailingMib, int sendMibPerSecond) {
+        @Setting(
+                key = "checkpoint.entries",
+                defaultValue = "1000000",
+                min = 1,
+                description = "Take a checkpoint after at most this many applied entries")
+        int entries,
+
+        @Setting(
+                key = "checkpoint.interval-s",
+                defaultValue = "300",
+                min = 1,
+                description = "Take a checkpoint after at most this long, unless only clock entries were applied")
+        int intervalSeconds,
+
+        @Setting(
+                key = "checkpoint.trailing-entries",
+                defaultValue = "10000",
+                min = 0,
+                description = "Log entries retained before a checkpoint for lagging followers")
+        int trailingEntries,
+
+        @Setting(
+                key = "checkpoint.trailing-mib",
+                defaultValue = "64",
+                min = 0,
+                description = "Journal size above which fewer trailing entries are retained, to bound startup time; a "
+                        + "lagging follower is allowed another 5 % of the size of the data")
+        int trailingMib,
+
+        @Setting(
+                key = "checkpoint.send-mib-per-s",
+                defaultValue = "64",
+                min = 1,
+                description = "Maximum snapshot send rate of a node, across all groups")
+        int sendMibPerSecond) {
     /** Journal growth that triggers a checkpoint. */
     public static final int JOURNAL_MIB = 256;
 
     /** Maximum concurrent outgoing snapshots of a node, across all groups. */
     public static final int SEND_STREAMS = 2;
 
-    private static final int DEFAULT_TRAILING_MIB = 64;
-
-    /** Validates the settings. */
-    public CheckpointSettings {
-        NodeConfig.requireAtLeast("checkpoint.entries", entries, 1);
-        NodeConfig.requireAtLeast("checkpoint.interval-s", intervalSeconds, 1);
-        NodeConfig.requireAtLeast("checkpoint.trailing-entries", trailingEntries, 0);
-        NodeConfig.requireAtLeast("checkpoint.trailing-mib", trailingMib, 0);
-        NodeConfig.requireAtLeast("checkpoint.send-mib-per-s", sendMibPerSecond, 1);
-    }
-
     /** Uses the default for {@code trailingMib}. */
     public CheckpointSettings(int entries, int intervalSeconds, int trailingEntries, int sendMibPerSecond) {
-        this(entries, intervalSeconds, trailingEntries, DEFAULT_TRAILING_MIB, sendMibPerSecond);
+        this(entries, intervalSeconds, trailingEntries, defaults().trailingMib(), sendMibPerSecond);
     }
 
-    /**
-     * Returns the defaults: checkpoint within 1,000,000 entries, 256 MiB or 5 minutes; retain up to 10,000 entries or 64
-     * MiB; send up to two snapshots at a total of 64 MiB/s.
-     */
+    /** Returns the defaults. */
     public static CheckpointSettings defaults() {
-        return new CheckpointSettings(1_000_000, 300, 10_000, 64);
+        return Settings.defaults(CheckpointSettings.class);
     }
 }

@@ -4,17 +4,44 @@ import io.grape.cluster.placement.GroupGrowth;
 import io.grape.codecs.GrapeException;
 import io.grape.shards.ShardTable;
 import io.grape.shards.replicas.ReplicaPlanner;
+import io.grape.store.config.Setting;
+import io.grape.store.config.Setting.OnJoin;
+import io.grape.store.config.Settings;
 
 /**
  * Sharding and replica placement settings. The shard and group settings are fixed at bootstrap and must match on all
  * nodes.
  *
- * @param shards number of shards, a power of two
- * @param groups a fixed number of data groups, {@link #AUTOMATIC} or {@link #ONE_PER_NODE}
- * @param initialGroups number of groups at bootstrap, unless {@code groups} fixes it; 0 chooses it automatically
  * @param placement replica placement settings
  */
-public record GroupSettings(int shards, int groups, int initialGroups, PlacementSettings placement) {
+public record GroupSettings(
+        @Setting(
+                key = "cluster.shards",
+                defaultValue = "" + ShardTable.DEFAULT_SHARD_COUNT,
+                syntax = "power of two",
+                onJoin = OnJoin.ASSIGNED,
+                description = "Number of shards; fixed at bootstrap and must match on all nodes")
+        int shards,
+
+        @Setting(
+                key = "cluster.groups",
+                defaultValue = "0",
+                syntax = "integer or per-node",
+                onJoin = OnJoin.ASSIGNED,
+                description = "Number of data groups, fixed at bootstrap; 0 keeps one until the nodes outnumber "
+                        + "cluster.replicas, and then one per node; per-node gives every node one from the start")
+        int groups,
+
+        @Setting(
+                key = "cluster.initial-groups",
+                defaultValue = "0",
+                onJoin = OnJoin.ASSIGNED,
+                description = "Number of data groups at bootstrap, unless cluster.groups fixes it; 0 derives it from "
+                        + "the initial members. A cluster with several groups adds one for each node that has "
+                        + "none")
+        int initialGroups,
+
+        PlacementSettings placement) {
     /** Keeps one data group until the nodes outnumber the replicas, and then one per node. */
     public static final int AUTOMATIC = 0;
 
@@ -80,8 +107,8 @@ public record GroupSettings(int shards, int groups, int initialGroups, Placement
         return isPerNode ? Math.min(members, shards) : 1;
     }
 
-    /** Returns the defaults: 1024 shards and {@link #AUTOMATIC} groups. */
+    /** Returns the defaults. */
     public static GroupSettings defaults() {
-        return new GroupSettings(ShardTable.DEFAULT_SHARD_COUNT, AUTOMATIC);
+        return Settings.defaults(GroupSettings.class, PlacementSettings.defaults());
     }
 }

@@ -2,6 +2,9 @@ package io.grape.node.config;
 
 import io.grape.cluster.MemberConfig;
 import io.grape.platform.file.DurableFile;
+import io.grape.store.config.Setting.OnJoin;
+import io.grape.store.config.SettingValue;
+import io.grape.store.config.Settings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,34 +22,19 @@ import org.jspecify.annotations.Nullable;
 public final class JoinedConfig {
     static final String FILE = "cluster.yaml";
 
-    private static final List<String> ASSIGNED_KEYS =
-            List.of("node.id", "cluster.members", "cluster.shards", "cluster.groups", "cluster.initial-groups");
-
-    /** Besides the cluster section, the keys whose value on a leader affects the other nodes. */
-    private static final List<String> SHARED_KEYS = List.of(
-            "rebalance.automatic",
-            "consistency-check.interval-s",
-            "raft.heartbeat-ms",
-            "raft.election-timeout-ms",
-            "clients.expiry-ms",
-            "limits.max-clients",
-            "limits.max-collections",
-            "limits.drop-retention-s");
-
     private JoinedConfig() {}
 
     /** Returns the YAML for a node that joins through the node configured by {@code leader}. */
     public static String format(NodeConfig leader, int nodeId, List<MemberConfig> members) {
         Map<String, @Nullable Object> cluster = new TreeMap<>();
-        Map<String, Map<String, @Nullable Object>> sections = new TreeMap<>();
-        sections.put("cluster", cluster);
-        for (ConfigKey key : ConfigKeys.ALL) {
-            if (key.section().equals("cluster") || SHARED_KEYS.contains(key.fullName())) {
-                sections.computeIfAbsent(key.section(), _ -> new TreeMap<>())
-                        .put(key.name(), key.value().apply(leader));
+        Map<String, Map<String, @Nullable Object>> sections = new TreeMap<>(Map.of("cluster", cluster));
+        for (SettingValue setting : Settings.of(leader)) {
+            if (setting.setting().onJoin() != OnJoin.OWN && !setting.key().equals("node.id")) {
+                sections.computeIfAbsent(setting.section(), _ -> new TreeMap<>())
+                        .put(setting.name(), YamlValues.toYaml(setting));
             }
         }
-        cluster.put("members", ConfigKeys.members(members));
+        cluster.put("members", YamlValues.members(members));
         if (!leader.groups().isFixed()) {
             // The default depends on cluster.replicas, which may differ from its value at bootstrap.
             cluster.put("initial-groups", leader.groupCount());
@@ -84,19 +72,19 @@ public final class JoinedConfig {
                         replacements.getOrDefault(member.endpoint(), member.endpoint()),
                         member.joining()))
                 .toList();
-        sections.computeIfAbsent("cluster", _ -> new HashMap<>()).put("members", ConfigKeys.members(members));
+        sections.computeIfAbsent("cluster", _ -> new HashMap<>()).put("members", YamlValues.members(members));
         save(dataDirectory, toYaml(sections));
     }
 
     /** Adds the received keys to the node's own, which take precedence but must not contradict an assigned key. */
     static void merge(
             Map<String, Map<String, @Nullable Object>> own, Map<String, Map<String, @Nullable Object>> received) {
-        for (ConfigKey key : ConfigKeys.ALL) {
+        for (SettingValue key : ConfigKeys.ALL) {
             Map<String, @Nullable Object> section = own.computeIfAbsent(key.section(), _ -> new HashMap<>());
             Object value = received.getOrDefault(key.section(), new HashMap<>()).get(key.name());
             Object ownValue = section.putIfAbsent(key.name(), value);
-            if (ownValue != null && !ownValue.equals(value) && ASSIGNED_KEYS.contains(key.fullName())) {
-                throw NodeConfig.invalid(key.fullName() + ": " + ownValue
+            if (ownValue != null && !ownValue.equals(value) && key.setting().onJoin() == OnJoin.ASSIGNED) {
+                throw NodeConfig.invalid(key.key() + ": " + ownValue
                         + " cannot be used, because the cluster assigns this key to a node that joins; remove the key");
             }
         }

@@ -1,29 +1,50 @@
 package io.grape.node.config;
 
 import io.grape.raft.journal.JournalBackEnd;
+import io.grape.store.config.Setting;
+import io.grape.store.config.Settings;
 
 /**
  * Journal and checkpoint settings.
  *
- * @param segmentMib size of each segment file, which is preallocated with zeros
- * @param minFreeMib free disk space below which writes that add data are rejected
  * @param checkpoint when to take checkpoints, which allow the journal to be truncated
- * @param backEnd how batches are appended
  */
-public record JournalSettings(int segmentMib, int minFreeMib, CheckpointSettings checkpoint, JournalBackEnd backEnd) {
+public record JournalSettings(
+        @Setting(
+                key = "journal.segment-mib",
+                defaultValue = "64",
+                min = 16,
+                max = 1024,
+                rangeReason = "so that a segment holds the largest entry",
+                syntax = "MiB, a power of two",
+                description = "Size of each journal segment file, which is preallocated with zeros")
+        int segmentMib,
+
+        @Setting(
+                key = "journal.min-free-mib",
+                defaultValue = "256",
+                min = 0,
+                description = "Free disk space below which writes that add data are rejected")
+        int minFreeMib,
+
+        CheckpointSettings checkpoint,
+
+        @Setting(
+                key = "journal.back-end",
+                defaultValue = "write",
+                description = "How the journal is appended to: with positional writes (write) or through a memory "
+                        + "mapping (mapped)")
+        JournalBackEnd backEnd) {
     /** Validates the settings. */
     public JournalSettings {
-        // A segment must hold a batch with an entry of the maximum size.
-        if (segmentMib < 16 || segmentMib > 1024 || Integer.bitCount(segmentMib) != 1) {
-            throw NodeConfig.invalid(
-                    "journal.segment-mib must be a power of two between 16 and 1024, but is " + segmentMib);
+        if (Integer.bitCount(segmentMib) != 1) {
+            throw NodeConfig.invalid("journal.segment-mib must be a power of two, but is " + segmentMib);
         }
-        NodeConfig.requireAtLeast("journal.min-free-mib", minFreeMib, 0);
     }
 
-    /** Uses positional writes. */
+    /** Uses the default back end. */
     public JournalSettings(int segmentMib, int minFreeMib, CheckpointSettings checkpoint) {
-        this(segmentMib, minFreeMib, checkpoint, JournalBackEnd.WRITE);
+        this(segmentMib, minFreeMib, checkpoint, defaults().backEnd());
     }
 
     /** Uses the default checkpoint settings. */
@@ -31,8 +52,8 @@ public record JournalSettings(int segmentMib, int minFreeMib, CheckpointSettings
         this(segmentMib, minFreeMib, CheckpointSettings.defaults());
     }
 
-    /** Returns the defaults: 64 MiB segments and 256 MiB of reserved free space. */
+    /** Returns the defaults. */
     public static JournalSettings defaults() {
-        return new JournalSettings(64, 256);
+        return Settings.defaults(JournalSettings.class, CheckpointSettings.defaults());
     }
 }

@@ -9,6 +9,9 @@ import io.grape.shards.replicas.ReplicaTable;
 import io.grape.store.checkpoint.CheckpointPolicy;
 import io.grape.store.config.IndexSettings;
 import io.grape.store.config.NodeLimits;
+import io.grape.store.config.Setting;
+import io.grape.store.config.Setting.OnJoin;
+import io.grape.store.config.Settings;
 import io.grape.store.group.HostedGroups;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,10 +26,6 @@ import java.util.stream.IntStream;
  * The complete configuration of a node. Load it from YAML with {@link NodeConfigFile}, or use {@link #single} for
  * single-node defaults.
  *
- * @param nodeId this node's id, which must appear in {@code members}
- * @param members the initial cluster members and this node
- * @param dataDirectory directory for the journal and collections, exclusive to this node
- * @param syncPolicy when a write counts as durable
  * @param timing intervals and timeouts
  * @param journal journal and checkpoint settings
  * @param aeron media driver and thread settings
@@ -36,10 +35,34 @@ import java.util.stream.IntStream;
  * @param operation HTTP, security and rebalancing settings
  */
 public record NodeConfig(
+        @Setting(
+                key = "node.id",
+                defaultValue = "0",
+                onJoin = OnJoin.ASSIGNED,
+                description = "Unique id of this node within the cluster, from 0 to 32767")
         int nodeId,
+
+        @Setting(
+                key = "cluster.members",
+                defaultValue = Setting.COMPUTED,
+                syntax = "list of {id, endpoint}",
+                onJoin = OnJoin.ASSIGNED,
+                description = "The initial cluster members and this node; each endpoint is a UDP host:port")
         List<MemberConfig> members,
+
+        @Setting(
+                key = "data.directory",
+                defaultValue = Setting.COMPUTED,
+                description = "Directory for the journal and collections; must not be shared with another node")
         Path dataDirectory,
+
+        @Setting(
+                key = "sync.policy",
+                defaultValue = "force",
+                description = "When the journal is synced: before a write is acknowledged (force), periodically "
+                        + "(async) or by the operating system (none)")
         SyncPolicy syncPolicy,
+
         NodeTiming timing,
         JournalSettings journal,
         AeronSettings aeron,
@@ -62,6 +85,7 @@ public record NodeConfig(
     /** Validates the configuration and copies the member list. */
     public NodeConfig {
         members = List.copyOf(members);
+        Settings.checkRanges(timing, journal, aeron, limits, groups, index, operation);
         if (groups.isFixed() && operation.threads().pipelines() > groups.groups()) {
             throw invalid("threads.pipelines: " + operation.threads().pipelines() + " exceeds cluster.groups, "
                     + groups.groups() + ", but each pipeline needs a group; use fewer pipelines");
@@ -125,11 +149,10 @@ public record NodeConfig(
 
     /** Returns the configuration of a single-node cluster on loopback that syncs every batch. */
     public static NodeConfig single(Path dataDirectory, int port) {
-        return new NodeConfig(
-                0,
+        return Settings.defaults(
+                NodeConfig.class,
                 List.of(new MemberConfig(0, "localhost:" + port)),
                 dataDirectory,
-                SyncPolicy.FORCE,
                 NodeTiming.defaults(),
                 JournalSettings.defaults(),
                 AeronSettings.embedded(),
@@ -258,11 +281,5 @@ public record NodeConfig(
                 TimeUnit.SECONDS.toNanos(1),
                 new CheckpointPolicy.Trailing(settings.trailingEntries(), (long) settings.trailingMib() << 20));
         return policy.staggered(groupId);
-    }
-
-    static void requireAtLeast(String key, int value, int min) {
-        if (value < min) {
-            throw invalid(key + " must be at least " + min + ", but is " + value);
-        }
     }
 }

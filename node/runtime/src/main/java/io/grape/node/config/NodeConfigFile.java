@@ -1,29 +1,21 @@
 package io.grape.node.config;
 
 import io.grape.cluster.MemberConfig;
-import io.grape.cluster.monitor.BalanceSettings;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.IoErrors;
-import io.grape.raft.journal.JournalBackEnd;
 import io.grape.raft.journal.SyncPolicy;
 import io.grape.server.security.ServerKey;
-import io.grape.store.config.IndexSettings;
-import io.grape.store.config.NodeLimits;
-import io.grape.transport.driver.IdleMode;
-import io.grape.transport.tls.TlsFiles;
+import io.grape.store.config.SettingValue;
+import io.grape.store.config.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -41,7 +33,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * sync:    {policy: force}
  * </pre>
  *
- * <p>The keys are listed in {@link ConfigKeys} and docs/reference/configuration.md.
+ * <p>Each key is declared by a {@link io.grape.store.config.Setting}, and listed in docs/reference/configuration.md.
  */
 public final class NodeConfigFile {
     private static final String DEFAULT_ENDPOINT = "localhost:" + NodeConfig.DEFAULT_PORT;
@@ -143,11 +135,11 @@ public final class NodeConfigFile {
         for (Map.Entry<?, ?> section : map.entrySet()) {
             String name = String.valueOf(section.getKey());
             if (ConfigKeys.isValue(name)) {
-                sections.computeIfAbsent(name, _ -> new HashMap<>()).put(ConfigKey.TOP_LEVEL, section.getValue());
+                sections.computeIfAbsent(name, _ -> new HashMap<>()).put(SettingValue.TOP_LEVEL, section.getValue());
                 continue;
             }
             // A section is null if all of its keys are commented out.
-            if (!(orElse(section.getValue(), Map.of()) instanceof Map<?, ?> values)) {
+            if (!(Objects.requireNonNullElse(section.getValue(), Map.of()) instanceof Map<?, ?> values)) {
                 throw NodeConfig.invalid(name + ": must be a map, but is " + section.getValue());
             }
             checkNames(name + ".", values, ConfigKeys.names(name));
@@ -180,16 +172,16 @@ public final class NodeConfigFile {
 
     private static void applyEnvironment(
             Map<String, Map<String, @Nullable Object>> sections, Map<String, String> environment) {
-        Map<String, ConfigKey> byVariable = new HashMap<>();
-        ConfigKeys.ALL.forEach(key -> byVariable.put(key.environmentVariable(), key));
+        Map<String, SettingValue> byVariable = new HashMap<>();
+        ConfigKeys.ALL.forEach(key -> byVariable.put(ConfigKeys.variable(key.key()), key));
         for (Map.Entry<String, String> variable : environment.entrySet()) {
             String name = variable.getKey();
-            ConfigKey key = byVariable.get(name);
+            SettingValue key = byVariable.get(name);
             if (key != null) {
                 Object value = parseYaml(variable.getValue(), name);
                 sections.computeIfAbsent(key.section(), _ -> new HashMap<>()).put(key.name(), value);
             } else if (ConfigKeys.sections().stream()
-                    .anyMatch(section -> name.startsWith(ConfigKey.variablePrefix(section)))) {
+                    .anyMatch(section -> name.startsWith(ConfigKeys.variable(section + ".")))) {
                 throw NodeConfig.invalid(name + ": unknown variable; did you mean "
                         + NameSuggester.closest(name, byVariable.keySet()) + "?");
             }
@@ -199,16 +191,26 @@ public final class NodeConfigFile {
     private NodeConfig build(String defaultEndpoint) {
         if (value("data", "directory") == null) {
             QdrantVariables.checkDefaultDirectory(variables);
+            // The default depends on the node id, which the configuration of a joined node changes below.
+            put("data", "directory", "grape-data-" + read(ConfigKeys.get("node.id")));
         }
-        String directory = dataDirectory();
-        if (JoinedConfig.exists(resolve("data.directory", directory))) {
-            // The default directory depends on the node id, which is about to change.
-            root.computeIfAbsent("data", _ -> new HashMap<>()).put("directory", directory);
-            JoinedConfig.merge(
-                    root,
-                    sections(readFile(resolve("data.directory", directory).resolve(JoinedConfig.FILE)), Map.of()));
+        Path directory = (Path) Objects.requireNonNull(read(ConfigKeys.get("data.directory")));
+        if (JoinedConfig.exists(directory)) {
+            JoinedConfig.merge(root, sections(readFile(directory.resolve(JoinedConfig.FILE)), Map.of()));
         }
-        NodeConfig config = read(defaultEndpoint);
+        if (value("cluster", "members") == null) {
+            int nodeId = (Integer) Objects.requireNonNull(read(ConfigKeys.get("node.id")));
+            put("cluster", "members", YamlValues.members(List.of(new MemberConfig(nodeId, defaultEndpoint))));
+        }
+        if (!Boolean.FALSE.equals(value("http", "enabled"))) {
+            put("http", "port", QdrantVariables.port(value("http", "port"), QdrantVariables.HTTP_PORT, variables));
+            put(
+                    "http",
+                    "grpc-port",
+                    QdrantVariables.port(value("http", "grpc-port"), QdrantVariables.GRPC_PORT, variables));
+        }
+        NodeConfig config =
+                Settings.replace(NodeConfig.class, ConfigKeys.defaults(ServerKey.from(variables)), this::read);
         OperationSettings operation = config.operation();
         QdrantVariables.checkTls(operation, variables);
         requireEffect(config, "cluster.initial-groups", !config.groups().isFixed(), "cluster.groups is not 0");
@@ -221,282 +223,33 @@ public final class NodeConfigFile {
     }
 
     /** Rejects the keys of a disabled feature. Default values pass, so that a printed configuration can be loaded. */
-    private void requireEffect(NodeConfig config, String keyPrefix, boolean hasEffect, String reason) {
+    private static void requireEffect(NodeConfig config, String keyPrefix, boolean hasEffect, String reason) {
         if (hasEffect) {
             return;
         }
-        NodeConfig defaults = new NodeConfigFile(Map.of(), baseDirectory, Map.of()).read(DEFAULT_ENDPOINT);
-        for (ConfigKey key : ConfigKeys.ALL) {
-            if (key.fullName().startsWith(keyPrefix)
-                    && !key.name().equals("enabled")
-                    && !Objects.equals(key.value().apply(config), key.value().apply(defaults))) {
-                throw NodeConfig.invalid(key.fullName() + ": " + key.value().apply(config) + " has no effect because "
+        for (SettingValue setting : Settings.of(config)) {
+            if (setting.key().startsWith(keyPrefix)
+                    && !setting.name().equals("enabled")
+                    && !Objects.equals(
+                            setting.value(), ConfigKeys.get(setting.key()).value())) {
+                throw NodeConfig.invalid(setting.key() + ": " + YamlValues.toYaml(setting) + " has no effect because "
                         + reason + "; remove the key or change that setting");
             }
         }
     }
 
-    private String dataDirectory() {
-        return String.valueOf(orElse(value("data", "directory"), "grape-data-" + integer("node", "id", 0)));
+    /** Returns the configured value of a setting, or else the default that it has now. */
+    private @Nullable Object read(SettingValue setting) {
+        Object yaml = value(setting.section(), setting.name());
+        return yaml == null ? setting.value() : YamlValues.fromYaml(setting, yaml, baseDirectory);
     }
 
-    private NodeConfig read(String defaultEndpoint) {
-        int nodeId = integer("node", "id", 0);
-        NodeTiming timing = NodeTiming.defaults();
-        JournalSettings journal = JournalSettings.defaults();
-        NodeLimits limits = NodeLimits.defaults();
-        Object directory = value("aeron", "directory");
-        return new NodeConfig(
-                nodeId,
-                members(nodeId, defaultEndpoint),
-                resolve("data.directory", dataDirectory()),
-                syncPolicy(),
-                new NodeTiming(
-                        integer("raft", "heartbeat-ms", timing.heartbeatMs()),
-                        integer("raft", "election-timeout-ms", timing.electionTimeoutMs()),
-                        integer("sync", "interval-ms", timing.syncIntervalMs()),
-                        integer("clients", "expiry-ms", timing.clientExpiryMs()),
-                        integer("raft", "lease-percent", timing.leasePercent())),
-                new JournalSettings(
-                        integer("journal", "segment-mib", journal.segmentMib()),
-                        integer("journal", "min-free-mib", journal.minFreeMib()),
-                        checkpoint(journal.checkpoint()),
-                        JournalBackEnd.ofConfigName(String.valueOf(orElse(
-                                value("journal", "back-end"), journal.backEnd().configName())))),
-                new AeronSettings(
-                        Objects.toString(value("aeron", "bind"), null),
-                        flag("aeron", "external", false),
-                        directory == null ? null : String.valueOf(directory),
-                        IdleMode.of(String.valueOf(orElse(value("aeron", "idle"), "backoff"))),
-                        processors()),
-                limits(limits),
-                new GroupSettings(
-                        integer("cluster", "shards", GroupSettings.defaults().shards()),
-                        groups(),
-                        integer("cluster", "initial-groups", 0),
-                        placement(PlacementSettings.defaults())),
-                index(IndexSettings.defaults()),
-                new OperationSettings(
-                        http(),
-                        security(),
-                        balance(),
-                        threads(),
-                        integer("scrub", "mib-per-s", OperationSettings.DEFAULT_SCRUB_MIB_PER_SECOND),
-                        integer("warm-up", "max-s", OperationSettings.DEFAULT_WARM_UP_SECONDS)));
-    }
-
-    private int groups() {
-        return GroupSettings.ONE_PER_NODE_NAME.equals(value("cluster", "groups"))
-                ? GroupSettings.ONE_PER_NODE
-                : integer("cluster", "groups", GroupSettings.AUTOMATIC);
-    }
-
-    private ThreadSettings threads() {
-        return new ThreadSettings(
-                ThreadingMode.of(String.valueOf(orElse(value("threading", ConfigKey.TOP_LEVEL), "auto"))),
-                integer("threads", "pipelines", 0),
-                integer("threads", "query-workers", 0));
-    }
-
-    private Map<String, Integer> processors() {
-        Map<String, Integer> processors = new HashMap<>();
-        if (!(orElse(value("threads", "processors"), Map.of()) instanceof Map<?, ?> configured)) {
-            throw NodeConfig.invalid("threads.processors: must be a map of thread names to CPU numbers");
-        }
-        for (Map.Entry<?, ?> entry : configured.entrySet()) {
-            if (!(entry.getValue() instanceof Integer processor)) {
-                throw NodeConfig.invalid("threads.processors: " + entry.getValue() + " is not a valid CPU number");
-            }
-            processors.put(String.valueOf(entry.getKey()), processor);
-        }
-        return processors;
-    }
-
-    private PlacementSettings placement(PlacementSettings defaults) {
-        return new PlacementSettings(
-                integer("cluster", "replicas", defaults.replicas()),
-                integer("cluster", "replace-after-s", defaults.replaceAfterSeconds()),
-                String.valueOf(orElse(value("node", "zone"), defaults.zone())),
-                weight(defaults.weight()));
-    }
-
-    private double weight(double defaultWeight) {
-        Object value = orElse(value("node", "weight"), defaultWeight);
-        if (value instanceof Number number) {
-            return number.doubleValue();
-        }
-        throw NodeConfig.invalid("node.weight: '" + value + "' is not a number");
-    }
-
-    private IndexSettings index(IndexSettings defaults) {
-        return new IndexSettings(
-                flag("index", "enabled", defaults.enabled()),
-                integer("index", "min-rows", defaults.minRows()),
-                integer("index", "builders", defaults.builders()),
-                integer("payload-index", "max-automatic", defaults.maxAutomatic()));
-    }
-
-    private HttpSettings http() {
-        HttpSettings defaults = HttpSettings.defaults();
-        if (!(orElse(value("http", "allowed-hosts"), List.of()) instanceof List<?> hosts)) {
-            throw NodeConfig.invalid("http.allowed-hosts: must be a list of host names");
-        }
-        if (!(orElse(value("http", "allowed-origins"), List.of()) instanceof List<?> origins)) {
-            throw NodeConfig.invalid("http.allowed-origins: must be a list, such as [\"https://app.example.org\"]");
-        }
-        boolean isEnabled = flag("http", "enabled", defaults.enabled());
-        Map<String, String> fallbacks = isEnabled ? variables : Map.of();
-        return new HttpSettings(
-                isEnabled,
-                String.valueOf(orElse(value("http", "host"), defaults.host())),
-                QdrantVariables.port(integer("http", "port", defaults.port()), QdrantVariables.HTTP_PORT, fallbacks),
-                QdrantVariables.port(
-                        integer("http", "grpc-port", defaults.grpcPort()), QdrantVariables.GRPC_PORT, fallbacks),
-                flag("http", "plain-text", defaults.plainText()),
-                hosts.stream().map(String::valueOf).toList(),
-                origins.stream().map(String::valueOf).toList());
-    }
-
-    private BalanceSettings balance() {
-        BalanceSettings defaults = BalanceSettings.defaults();
-        return new BalanceSettings(
-                flag("rebalance", "automatic", defaults.automatic()),
-                integer("rebalance", "mib-per-s", defaults.mibPerSecond()),
-                integer("consistency-check", "interval-s", defaults.consistencyCheckSeconds()));
-    }
-
-    private SecuritySettings security() {
-        return new SecuritySettings(
-                file("security", "keys-file"), ServerKey.from(variables), tls(), flag("security", "insecure", false));
-    }
-
-    private @Nullable TlsFiles tls() {
-        Path ca = file("tls", "ca");
-        Path certificate = file("tls", "certificate");
-        Path key = file("tls", "key");
-        if (ca == null && certificate == null && key == null) {
-            return null;
-        }
-        if (ca == null || certificate == null || key == null) {
-            throw NodeConfig.invalid(
-                    "tls.certificate, tls.key and tls.ca must be set together; 'grape certs' creates them for development");
-        }
-        return new TlsFiles(ca, certificate, key);
-    }
-
-    private boolean flag(String section, String key, boolean defaultValue) {
-        Object value = orElse(value(section, key), defaultValue);
-        if (value instanceof Boolean flag) {
-            return flag;
-        }
-        throw NodeConfig.invalid(section + "." + key + ": '" + value + "' is not true or false");
-    }
-
-    private @Nullable Path file(String section, String key) {
-        Object path = value(section, key);
-        return path == null ? null : resolve(section + "." + key, String.valueOf(path));
-    }
-
-    private Path resolve(String key, String path) {
-        try {
-            return baseDirectory.resolve(path);
-        } catch (InvalidPathException ex) {
-            throw NodeConfig.invalid(key + ": '" + path + "' is not a valid path (" + ex.getReason()
-                    + "); characters beyond ASCII need a UTF-8 locale, such as LANG=C.UTF-8");
-        }
-    }
-
-    private CheckpointSettings checkpoint(CheckpointSettings defaults) {
-        return new CheckpointSettings(
-                integer("checkpoint", "entries", defaults.entries()),
-                integer("checkpoint", "interval-s", defaults.intervalSeconds()),
-                integer("checkpoint", "trailing-entries", defaults.trailingEntries()),
-                integer("checkpoint", "trailing-mib", defaults.trailingMib()),
-                integer("checkpoint", "send-mib-per-s", defaults.sendMibPerSecond()));
-    }
-
-    private NodeLimits limits(NodeLimits defaults) {
-        int dropRetentionSeconds = integer("limits", "drop-retention-s", (int) (defaults.dropRetentionMs() / 1000));
-        NodeConfig.requireAtLeast("limits.drop-retention-s", dropRetentionSeconds, 0);
-        try {
-            return new NodeLimits(
-                    defaults.maxMessageLength(),
-                    limit("max-batch-points", defaults.maxBatchPoints()),
-                    limit("max-k", defaults.maxK()),
-                    defaults.maxPayloadLength(),
-                    limit("max-sessions", defaults.maxSessions()),
-                    limit("max-clients", defaults.maxClients()),
-                    limit("max-collections", defaults.maxCollections()),
-                    mebibytes("in-flight-mib", defaults.inFlightBytes()),
-                    mebibytes("budget-mib", defaults.budgetBytes()),
-                    mebibytes("node-budget-mib", defaults.nodeBudgetBytes()),
-                    TimeUnit.SECONDS.toMillis(dropRetentionSeconds));
-        } catch (IllegalArgumentException ex) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "limits: " + ex.getMessage(), ex);
-        }
-    }
-
-    private int limit(String key, int defaultValue) {
-        int value = integer("limits", key, defaultValue);
-        NodeConfig.requireAtLeast("limits." + key, value, 1);
-        return value;
-    }
-
-    private long mebibytes(String key, long defaultBytes) {
-        return (long) limit(key, (int) (defaultBytes >> 20)) << 20;
-    }
-
-    private SyncPolicy syncPolicy() {
-        String name = String.valueOf(orElse(value("sync", "policy"), "force"));
-        for (SyncPolicy policy : SyncPolicy.values()) {
-            if (policy.name().toLowerCase(Locale.ROOT).equals(name)) {
-                return policy;
-            }
-        }
-        throw NodeConfig.invalid("sync.policy: '" + name + "' is not one of force, async, none");
-    }
-
-    private List<MemberConfig> members(int nodeId, String defaultEndpoint) {
-        Object configured = value("cluster", "members");
-        if (configured == null) {
-            return List.of(new MemberConfig(nodeId, defaultEndpoint));
-        }
-        if (!(configured instanceof List<?> list)) {
-            throw NodeConfig.invalid("cluster.members: must be a list of {id, endpoint}, but is " + configured);
-        }
-        List<MemberConfig> members = new ArrayList<>();
-        for (Object item : list) {
-            if (!(item instanceof Map<?, ?> map)
-                    || !(map.get("id") instanceof Integer id)
-                    || !(map.get("endpoint") instanceof String endpoint)
-                    || map.size() != (map.get("joining") instanceof Boolean ? 3 : 2)) {
-                throw NodeConfig.invalid(
-                        "cluster.members: each member must be {id: NUMBER, endpoint: \"host:port\"}, with "
-                                + "joining: true if it was added after bootstrap, but found " + item);
-            }
-            members.add(new MemberConfig(id, endpoint, Boolean.TRUE.equals(map.get("joining"))));
-        }
-        return members;
-    }
-
-    private int integer(String section, String key, int defaultValue) {
-        Object value = value(section, key);
-        if (value == null) {
-            return defaultValue;
-        }
-        if (value instanceof Integer number) {
-            return number;
-        }
-        throw NodeConfig.invalid(
-                section + "." + key + ": '" + value + "' is not an integer of at most " + Integer.MAX_VALUE);
+    private void put(String section, String key, @Nullable Object value) {
+        root.computeIfAbsent(section, _ -> new HashMap<>()).put(key, value);
     }
 
     private @Nullable Object value(String section, String key) {
         Map<String, @Nullable Object> values = root.get(section);
         return values == null ? null : values.get(key);
-    }
-
-    private static Object orElse(@Nullable Object value, Object defaultValue) {
-        return value == null ? defaultValue : value;
     }
 }

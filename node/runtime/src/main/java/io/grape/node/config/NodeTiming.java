@@ -1,48 +1,74 @@
 package io.grape.node.config;
 
 import io.grape.raft.core.RaftTiming;
+import io.grape.store.config.Setting;
+import io.grape.store.config.Setting.OnJoin;
+import io.grape.store.config.Settings;
 
-/**
- * Intervals and timeouts for Raft, journal syncs and client expiry.
- *
- * @param heartbeatMs interval between leader heartbeats
- * @param electionTimeoutMs a follower starts an election after one to two times this long without leader contact
- * @param syncIntervalMs interval between journal syncs under the {@code async} policy
- * @param clientExpiryMs replicated log time without a write after which a client's deduplication state is discarded;
- *     the leader's value applies
- * @param leasePercent leader lease for linearizable reads, as 0 to 90 percent of the election timeout; 0 confirms
- *     leadership for every read
- */
+/** Intervals and timeouts for Raft, journal syncs and client expiry. */
 public record NodeTiming(
-        int heartbeatMs, int electionTimeoutMs, int syncIntervalMs, int clientExpiryMs, int leasePercent) {
-    private static final int DEFAULT_CLIENT_EXPIRY_MS = 3_600_000;
-    private static final int MIN_CLIENT_EXPIRY_MS = 10_000;
+        @Setting(
+                key = "raft.heartbeat-ms",
+                defaultValue = "50",
+                min = 1,
+                onJoin = OnJoin.COPIED,
+                description = "Interval between leader heartbeats; up to twice as long for hibernating groups")
+        int heartbeatMs,
 
+        @Setting(
+                key = "raft.election-timeout-ms",
+                defaultValue = "400",
+                onJoin = OnJoin.COPIED,
+                description = "A follower starts an election after one to two times this long without leader contact")
+        int electionTimeoutMs,
+
+        @Setting(
+                key = "sync.interval-ms",
+                defaultValue = "10",
+                min = 1,
+                description = "Interval between journal syncs under the async policy")
+        int syncIntervalMs,
+
+        @Setting(
+                key = "clients.expiry-ms",
+                defaultValue = "3600000",
+                min = 10_000,
+                rangeReason = "so that deduplication state outlasts retries",
+                onJoin = OnJoin.COPIED,
+                description = "Discard a client's deduplication state after this long without a write; the leader's "
+                        + "value applies")
+        int clientExpiryMs,
+
+        @Setting(
+                key = "raft.lease-percent",
+                defaultValue = "0",
+                min = 0,
+                max = RaftTiming.MAX_LEASE_PERCENT,
+                rangeReason = "to leave a margin for clock drift",
+                description = "Leader lease for reads, as a percentage of the election timeout; 0 confirms leadership "
+                        + "for every read. Only voters with leases enabled and an equal or longer election "
+                        + "timeout count towards a lease")
+        int leasePercent) {
     /** Validates the settings. */
     public NodeTiming {
-        NodeConfig.requireAtLeast("raft.heartbeat-ms", heartbeatMs, 1);
-        NodeConfig.requireAtLeast("sync.interval-ms", syncIntervalMs, 1);
-        if (clientExpiryMs < MIN_CLIENT_EXPIRY_MS) {
-            throw NodeConfig.invalid("clients.expiry-ms must be at least " + MIN_CLIENT_EXPIRY_MS
-                    + " so that deduplication state outlasts retries, but is " + clientExpiryMs);
-        }
-        if (leasePercent < 0 || leasePercent > RaftTiming.MAX_LEASE_PERCENT) {
-            throw NodeConfig.invalid("raft.lease-percent must be between 0 and " + RaftTiming.MAX_LEASE_PERCENT
-                    + " to leave a margin for clock drift, but is " + leasePercent);
-        }
         if (electionTimeoutMs < 4 * heartbeatMs) {
             throw NodeConfig.invalid("raft.election-timeout-ms must be at least four times raft.heartbeat-ms ("
                     + heartbeatMs + ") to tolerate lost heartbeats, but is " + electionTimeoutMs);
         }
     }
 
-    /** Uses a client expiry of one hour and no leases. */
+    /** Uses the default client expiry and lease. */
     public NodeTiming(int heartbeatMs, int electionTimeoutMs, int syncIntervalMs) {
-        this(heartbeatMs, electionTimeoutMs, syncIntervalMs, DEFAULT_CLIENT_EXPIRY_MS, 0);
+        this(
+                heartbeatMs,
+                electionTimeoutMs,
+                syncIntervalMs,
+                defaults().clientExpiryMs(),
+                defaults().leasePercent());
     }
 
     /** Returns defaults suited to a small, shared machine, where Aeron may need 200 ms to recover from tail loss. */
     public static NodeTiming defaults() {
-        return new NodeTiming(50, 400, 10);
+        return Settings.defaults(NodeTiming.class);
     }
 }

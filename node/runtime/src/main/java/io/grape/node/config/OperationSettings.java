@@ -1,6 +1,10 @@
 package io.grape.node.config;
 
 import io.grape.cluster.monitor.BalanceSettings;
+import io.grape.server.security.ServerKey;
+import io.grape.store.config.Setting;
+import io.grape.store.config.Settings;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's operational settings.
@@ -9,31 +13,34 @@ import io.grape.cluster.monitor.BalanceSettings;
  * @param security client and peer authentication
  * @param balance rebalancing and consistency checks
  * @param threads threading mode and thread counts
- * @param scrubMibPerSecond maximum rate at which stored data is verified in the background, or 0 for none
- * @param warmUpSeconds maximum duration of the warm-up of {@code grape serve}, or 0 for none
  */
 public record OperationSettings(
         HttpSettings http,
         SecuritySettings security,
         BalanceSettings balance,
         ThreadSettings threads,
+
+        @Setting(
+                key = "scrub.mib-per-s",
+                defaultValue = "8",
+                min = 0,
+                description = "Maximum rate at which a node verifies stored data in the background; 0 disables the "
+                        + "scrub")
         int scrubMibPerSecond,
+
+        @Setting(
+                key = "warm-up.max-s",
+                defaultValue = "" + OperationSettings.DEFAULT_WARM_UP_SECONDS,
+                min = 0,
+                description = "Maximum time for which grape serve exercises its request code before it reports ready; "
+                        + "0 disables the warm-up")
         int warmUpSeconds) {
     /** The default of {@code warm-up.max-s}. */
     public static final int DEFAULT_WARM_UP_SECONDS = 20;
 
-    static final int DEFAULT_SCRUB_MIB_PER_SECOND = 8;
-
-    /** Validates the settings. */
-    public OperationSettings {
-
-        NodeConfig.requireAtLeast("scrub.mib-per-s", scrubMibPerSecond, 0);
-        NodeConfig.requireAtLeast("warm-up.max-s", warmUpSeconds, 0);
-    }
-
     /** Uses the threads of an embedded node and the default scrub rate. */
     public OperationSettings(HttpSettings http, SecuritySettings security, BalanceSettings balance) {
-        this(http, security, balance, ThreadSettings.embedded(), DEFAULT_SCRUB_MIB_PER_SECOND, 0);
+        this(http, security, balance, ThreadSettings.embedded(), defaults(null).scrubMibPerSecond(), 0);
     }
 
     /** Uses the default rebalancing settings. */
@@ -44,6 +51,16 @@ public record OperationSettings(
     /** Uses the default rebalancing settings and no authentication. */
     public OperationSettings(HttpSettings http) {
         this(http, SecuritySettings.none());
+    }
+
+    /** Returns the defaults of a configuration file, with the keys from the environment, if any. */
+    static OperationSettings defaults(@Nullable ServerKey serverKey) {
+        return Settings.defaults(
+                OperationSettings.class,
+                HttpSettings.defaults(),
+                Settings.defaults(SecuritySettings.class, serverKey),
+                BalanceSettings.defaults(),
+                Settings.defaults(ThreadSettings.class));
     }
 
     /** Returns the defaults for an embedded node, which has no HTTP server. */

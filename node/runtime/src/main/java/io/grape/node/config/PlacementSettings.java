@@ -2,21 +2,47 @@ package io.grape.node.config;
 
 import io.grape.shards.replicas.ReplicaTable;
 import io.grape.shards.table.NodeSpec;
+import io.grape.store.config.Setting;
+import io.grape.store.config.Setting.OnJoin;
+import io.grape.store.config.Settings;
 
-/**
- * Replica placement settings. Except for the zone and weight, the metadata leader's values apply.
- *
- * @param replicas replication factor, or {@link #EVERY_NODE}
- * @param replaceAfterSeconds time after which an unreachable node is drained, or 0 to disable automatic drains
- * @param zone this node's failure domain; empty if the node fails independently
- * @param weight this node's relative capacity
- */
-public record PlacementSettings(int replicas, int replaceAfterSeconds, String zone, double weight) {
+/** Replica placement settings. Except for the zone and weight, the metadata leader's values apply. */
+public record PlacementSettings(
+        @Setting(
+                key = "cluster.replicas",
+                defaultValue = "3",
+                min = 0,
+                max = ReplicaTable.MAX_VOTERS,
+                onJoin = OnJoin.COPIED,
+                description = "Replication factor, or the node count if that is smaller; 0 replicates to every node, "
+                        + "up to nine")
+        int replicas,
+
+        @Setting(
+                key = "cluster.replace-after-s",
+                defaultValue = "600",
+                onJoin = OnJoin.COPIED,
+                description = "Drain a node that is unreachable for this long, at least 10 s, if other nodes can host "
+                        + "its replicas; 0 disables automatic drains")
+        int replaceAfterSeconds,
+
+        @Setting(
+                key = "node.zone",
+                defaultValue = "",
+                syntax = "name",
+                description = "Failure domain of this node, such as a rack or data centre; replicas are spread across "
+                        + "zones")
+        String zone,
+
+        @Setting(
+                key = "node.weight",
+                defaultValue = "1",
+                syntax = "number",
+                description = "Relative capacity of this node, at most 100; replicas are assigned in proportion")
+        double weight) {
     /** Replicates every group to every node, up to nine replicas. */
     public static final int EVERY_NODE = 0;
 
-    private static final int DEFAULT_REPLICAS = 3;
-    private static final int DEFAULT_REPLACE_AFTER_SECONDS = 600;
     private static final int MIN_REPLACE_AFTER_SECONDS = 10;
 
     /** Validates the settings. */
@@ -25,17 +51,14 @@ public record PlacementSettings(int replicas, int replaceAfterSeconds, String zo
         if (problem != null) {
             throw NodeConfig.invalid(problem);
         }
-        if (replicas < 0 || replicas > ReplicaTable.MAX_VOTERS) {
-            throw NodeConfig.invalid("cluster.replicas: " + replicas + " must be between 0 and 9");
-        }
         if (replaceAfterSeconds != 0 && replaceAfterSeconds < MIN_REPLACE_AFTER_SECONDS) {
             throw NodeConfig.invalid("cluster.replace-after-s: " + replaceAfterSeconds
                     + " must be 0 (disabled) or at least 10, so that a restart does not trigger a drain");
         }
     }
 
-    /** Returns the defaults: three replicas and automatic drains after ten minutes. */
+    /** Returns the defaults. */
     public static PlacementSettings defaults() {
-        return new PlacementSettings(DEFAULT_REPLICAS, DEFAULT_REPLACE_AFTER_SECONDS, "", 1);
+        return Settings.defaults(PlacementSettings.class);
     }
 }

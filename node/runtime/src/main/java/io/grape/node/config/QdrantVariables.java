@@ -24,10 +24,10 @@ public final class QdrantVariables {
 
     private QdrantVariables() {}
 
-    /** Returns the configured port, or that of the variable if the configured one is automatic. */
-    static int port(int configured, String variable, Map<String, String> environment) {
+    /** Returns the configured port, or that of the variable if the configured one is unset or automatic. */
+    static @Nullable Object port(@Nullable Object configured, String variable, Map<String, String> environment) {
         String value = environment.get(variable);
-        if (value == null || configured != HttpSettings.AUTOMATIC) {
+        if (value == null || (configured != null && !configured.equals(HttpSettings.AUTOMATIC))) {
             return configured;
         }
         String digits = value.strip();

@@ -4,6 +4,7 @@ import io.grape.server.security.AuditLog;
 import io.grape.server.security.Authenticator;
 import io.grape.server.security.KeyAuthenticator;
 import io.grape.server.security.ServerKey;
+import io.grape.store.config.Setting;
 import io.grape.transport.tls.TlsFiles;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -11,21 +12,60 @@ import org.jspecify.annotations.Nullable;
 /**
  * Client and peer authentication settings.
  *
- * @param keysFile file of hashed API keys, or null
  * @param serverKey the keys from the environment, or null; without them and a key file, all clients have full access
- * @param tls the certificate, key and CA of all listeners, or null for plain text without peer authentication
- * @param insecure whether any port may listen beyond loopback without API keys or TLS
  */
 public record SecuritySettings(
-        @Nullable Path keysFile,
+        @Setting(
+                key = "security.keys-file",
+                description = "File of hashed API keys, managed with grape keys; without it or GRAPE_SERVER_API_KEY, "
+                        + "all clients have full access")
+        @Nullable
+        Path keysFile,
+
         @Nullable ServerKey serverKey,
 
-        @Nullable TlsFiles tls,
-        boolean insecure) {
+        @Setting(
+                key = "security.insecure",
+                defaultValue = "false",
+                description = "Let every port listen beyond loopback without API keys or TLS; set by --insecure")
+        boolean insecure,
+
+        @Setting(
+                key = "tls.certificate",
+                description = "PEM certificate chain for Aeron, REST and gRPC; if unset, traffic is plain text and "
+                        + "peers are not authenticated")
+        @Nullable
+        Path certificate,
+
+        @Setting(key = "tls.key", description = "Unencrypted PKCS #8 PEM key of the certificate") @Nullable
+        Path key,
+
+        @Setting(key = "tls.ca", description = "PEM certificates of the CAs that sign the certificates of nodes")
+        @Nullable
+        Path ca) {
+
+    /** Validates the settings. */
+    public SecuritySettings {
+        if ((certificate == null) != (ca == null) || (key == null) != (ca == null)) {
+            throw NodeConfig.invalid(
+                    "tls.certificate, tls.key and tls.ca must be set together; 'grape certs' creates them for development");
+        }
+    }
 
     /** Creates settings without a server key, under which unprotected ports listen only on loopback. */
     public SecuritySettings(@Nullable Path keysFile, @Nullable TlsFiles tls) {
-        this(keysFile, null, tls, false);
+        this(
+                keysFile,
+                null,
+                false,
+                tls == null ? null : tls.certificate(),
+                tls == null ? null : tls.key(),
+                tls == null ? null : tls.ca());
+    }
+
+    /** Returns the certificate, key and CA of all listeners, or null for plain text without peer authentication. */
+    public @Nullable TlsFiles tls() {
+        return ca == null ? null : new TlsFiles(ca, certificate, key);
     }
 
     /** Returns whether clients need an API key. */
@@ -49,7 +89,7 @@ public record SecuritySettings(
 
     /** Returns the CA file that a client of this cluster needs, or null without TLS. */
     public @Nullable Path tlsCa() {
-        return tls == null ? null : tls.ca();
+        return ca;
     }
 
     /** Returns settings with all authentication disabled. */

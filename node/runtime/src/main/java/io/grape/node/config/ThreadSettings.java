@@ -1,15 +1,32 @@
 package io.grape.node.config;
 
-/**
- * The threading mode and thread counts of a node. They may differ between nodes and between starts.
- *
- * @param mode which threads run ingress and the pipelines
- * @param pipelines number of dedicated pipeline threads, or 0 to derive it from the available processors
- * @param queryWorkers number of threads that read points, or 0 to derive it from the available processors
- */
-public record ThreadSettings(ThreadingMode mode, int pipelines, int queryWorkers) {
-    private static final int MAX_PIPELINES = 16;
-    private static final int MAX_QUERY_WORKERS = 256;
+import io.grape.store.config.Setting;
+
+/** The threading mode and thread counts of a node. They may differ between nodes and between starts. */
+public record ThreadSettings(
+        @Setting(
+                key = "threading",
+                defaultValue = "auto",
+                description = "Whether ingress and the pipelines share one thread; auto is dedicated from four "
+                        + "processors")
+        ThreadingMode mode,
+
+        @Setting(
+                key = "threads.pipelines",
+                defaultValue = "0",
+                min = 0,
+                max = 16,
+                description = "Dedicated pipeline threads; 0 uses one per four available processors, from 1 to 4. "
+                        + "Each has a journal of at least two segments, which remains if the number is lowered")
+        int pipelines,
+
+        @Setting(
+                key = "threads.query-workers",
+                defaultValue = "0",
+                min = 0,
+                max = 256,
+                description = "Threads that read points; 0 uses one fewer than the available processors, from 1 to 32")
+        int queryWorkers) {
     private static final int MAX_AUTOMATIC_QUERY_WORKERS = 32;
 
     /** A busy pipeline and its apply thread use two processors. As many remain for searches and indexing. */
@@ -20,17 +37,9 @@ public record ThreadSettings(ThreadingMode mode, int pipelines, int queryWorkers
 
     /** Validates the settings. */
     public ThreadSettings {
-        requireCount("threads.query-workers", queryWorkers, MAX_QUERY_WORKERS);
-        requireCount("threads.pipelines", pipelines, MAX_PIPELINES);
         if (pipelines > 0 && mode == ThreadingMode.SHARED) {
             throw NodeConfig.invalid("threads.pipelines: " + pipelines
                     + " has no effect because threading is shared; remove the key or change that setting");
-        }
-    }
-
-    private static void requireCount(String key, int count, int max) {
-        if (count < 0 || count > max) {
-            throw NodeConfig.invalid(key + " must be between 0 and " + max + ", but is " + count);
         }
     }
 

@@ -2,9 +2,16 @@ package io.grape.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.store.config.Setting.OnJoin;
+import io.grape.store.config.SettingValue;
+import io.grape.store.config.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,15 +25,22 @@ class ConfigurationPageTest {
     @Test
     void pageListsEveryKeyWithItsDefault() throws IOException {
         NodeConfig defaults = NodeConfigFile.parse("{}", Path.of(""));
-        StringBuilder table = new StringBuilder("| Key | Default | Type or unit | Description |\n|---|---|---|---|\n");
-        for (ConfigKey key : ConfigKeys.ALL) {
-            Object value = key.value().apply(defaults);
-            table.append("| `%s` | %s | %s | %s |\n"
+        StringBuilder table = new StringBuilder(
+                "| Key | Default | Type or unit | Range | On join | Description |\n|---|---|---|---|---|---|\n");
+        List<String> sections = List.copyOf(ConfigKeys.sections());
+        List<SettingValue> settings = new ArrayList<>(Settings.of(defaults));
+        settings.sort(Comparator.comparingInt(setting -> sections.indexOf(setting.section())));
+        for (SettingValue setting : settings) {
+            Object value = YamlValues.toYaml(setting);
+            OnJoin onJoin = setting.setting().onJoin();
+            table.append("| `%s` | %s | %s | %s | %s | %s |\n"
                     .formatted(
-                            key.fullName(),
+                            setting.key(),
                             value == null ? "none" : "`" + ConfigPrinter.formatValue(value) + "`",
-                            key.type(),
-                            key.description()));
+                            ConfigPrinter.syntax(setting),
+                            setting.range(),
+                            onJoin == OnJoin.OWN ? "" : onJoin.name().toLowerCase(Locale.ROOT),
+                            setting.setting().description()));
         }
         String page = Files.readString(PAGE);
         int from = page.indexOf(BEGIN) + BEGIN.length();

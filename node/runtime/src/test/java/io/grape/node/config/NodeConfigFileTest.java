@@ -107,7 +107,7 @@ class NodeConfigFileTest {
                     limits: {max-k: 3000000000}                              | max-k: '3000000000' is not an integer of at most 2147483647
                     checkpoint: {interval-s: 0}                              | checkpoint.interval-s must be at least 1, but is 0
                     sync: {interval-ms: 0}                                   | sync.interval-ms must be at least 1, but is 0
-                    journal: {segment-mib: 48}                               | a power of two between 16 and 1024, but is 48
+                    journal: {segment-mib: 48}                               | must be a power of two, but is 48
                     cluster: {members: [{id: 0, endpoint: "h:1", joining: yes}]} | joining=yes
                     node: {id: 1, id: 2}                                     | not valid YAML
                     """)

@@ -2,35 +2,94 @@ package io.grape.store.config;
 
 import io.grape.codecs.MessageLimits;
 import io.grape.model.schema.CollectionSchema;
-import java.util.concurrent.TimeUnit;
+import io.grape.store.config.Setting.OnJoin;
 
 /**
  * Request and resource limits of a node. A request that exceeds a limit is rejected before it has any effect.
  *
  * @param maxMessageLength maximum request size in bytes
- * @param maxBatchPoints maximum number of points in a get or import message; for upserts and deletes, only the size at
- *     which clients split a batch that is not atomic
- * @param maxK maximum number of results per search
  * @param maxPayloadLength maximum payload size per point in bytes
- * @param maxSessions maximum number of open sessions
- * @param maxClients maximum number of clients in the deduplication table; the leader's value applies
- * @param maxCollections maximum number of collections; the leader's value applies
- * @param inFlightBytes maximum size of uncommitted writes in a group's log
- * @param budgetBytes off-heap limit per collection
- * @param nodeBudgetBytes off-heap limit for all collections on the node
- * @param dropRetentionMs how long a dropped collection is kept, or 0; the leader's value applies
  */
 public record NodeLimits(
         int maxMessageLength,
+
+        @Setting(
+                key = "limits.max-batch-points",
+                defaultValue = "1024",
+                min = 1,
+                description = "Maximum points per get or import message; clients also split bulk writes to several "
+                        + "groups at this size")
         int maxBatchPoints,
+
+        @Setting(
+                key = "limits.max-k",
+                defaultValue = "" + MessageLimits.MAX_K,
+                min = 1,
+                max = MessageLimits.MAX_K,
+                description = "Maximum results per search")
         int maxK,
+
         int maxPayloadLength,
+
+        @Setting(
+                key = "limits.max-sessions",
+                defaultValue = "256",
+                min = 1,
+                description = "Maximum number of open client sessions")
         int maxSessions,
+
+        @Setting(
+                key = "limits.max-clients",
+                defaultValue = "4096",
+                min = 1,
+                onJoin = OnJoin.COPIED,
+                description = "Maximum clients tracked for write deduplication; the leader's value is replicated to "
+                        + "its group")
         int maxClients,
+
+        @Setting(
+                key = "limits.max-collections",
+                defaultValue = "" + NodeLimits.MAX_COLLECTIONS,
+                min = 1,
+                max = NodeLimits.MAX_COLLECTIONS,
+                onJoin = OnJoin.COPIED,
+                description = "Maximum number of collections; the leader's value is replicated to its group")
         int maxCollections,
+
+        @Setting(
+                key = "limits.in-flight-mib",
+                defaultValue = "64",
+                min = 1,
+                scale = 1 << 20,
+                description = "Maximum size of uncommitted writes; further writes are back-pressured")
         long inFlightBytes,
+
+        @Setting(
+                key = "limits.budget-mib",
+                defaultValue = "" + (NodeLimits.UNLIMITED_BYTES >> 20),
+                min = 1,
+                scale = 1 << 20,
+                description = "Storage quota per collection, by default unlimited (1 PiB); writes that might exceed "
+                        + "it fail with MEMORY_LIMIT")
         long budgetBytes,
+
+        @Setting(
+                key = "limits.node-budget-mib",
+                defaultValue = "" + (NodeLimits.UNLIMITED_BYTES >> 20),
+                min = 1,
+                scale = 1 << 20,
+                description = "Storage quota for all collections on the node, by default unlimited (1 PiB); writes "
+                        + "that might exceed it fail with MEMORY_LIMIT")
         long nodeBudgetBytes,
+
+        @Setting(
+                key = "limits.drop-retention-s",
+                defaultValue = "86400",
+                min = 0,
+                scale = 1000,
+                onJoin = OnJoin.COPIED,
+                description = "How long a dropped collection can be brought back; 0 deletes it at once. The leader's "
+                        + "value at the drop applies")
         long dropRetentionMs) {
 
     /** Maximum candidate list size of a graph search. */
@@ -42,41 +101,16 @@ public record NodeLimits(
     /** A budget of 1 PiB, which leaves the disk as the only limit. */
     public static final long UNLIMITED_BYTES = 1L << 50;
 
-    /** Validates the limits. */
+    /** Validates the sizes that code can set more finely than a configuration file. */
     public NodeLimits {
         requireAtLeast("maxMessageLength", maxMessageLength, 32 * 1024);
-        requireAtLeast("maxBatchPoints", maxBatchPoints, 1);
-        requireAtLeast("maxK", maxK, 1);
-        if (maxK > MessageLimits.MAX_K) {
-            throw new IllegalArgumentException("maxK must be at most " + MessageLimits.MAX_K + ", but is " + maxK);
-        }
         requireAtLeast("maxPayloadLength", maxPayloadLength, 0);
-        requireAtLeast("maxSessions", maxSessions, 1);
-        requireAtLeast("maxClients", maxClients, 1);
-        requireAtLeast("maxCollections", maxCollections, 1);
-        if (maxCollections > MAX_COLLECTIONS) {
-            throw new IllegalArgumentException(
-                    "maxCollections must be at most " + MAX_COLLECTIONS + ", but is " + maxCollections);
-        }
         requireAtLeast("inFlightBytes", inFlightBytes, 32 * 1024);
-        requireAtLeast("budgetBytes", budgetBytes, 1);
-        requireAtLeast("nodeBudgetBytes", nodeBudgetBytes, 1);
     }
 
-    /** Returns the default limits. */
+    /** Returns the defaults. */
     public static NodeLimits defaults() {
-        return new NodeLimits(
-                MessageLimits.MAX_REQUEST_BYTES,
-                1024,
-                MessageLimits.MAX_K,
-                4 << 20,
-                256,
-                4096,
-                MAX_COLLECTIONS,
-                64L << 20,
-                UNLIMITED_BYTES,
-                UNLIMITED_BYTES,
-                TimeUnit.HOURS.toMillis(24));
+        return Settings.defaults(NodeLimits.class, MessageLimits.MAX_REQUEST_BYTES, 4 << 20);
     }
 
     private static void requireAtLeast(String name, long value, long min) {

@@ -1,5 +1,6 @@
 /**
- * Immutable settings for request limits and indexes.
+ * Immutable settings for request limits and indexes, and {@link io.grape.store.config.Setting}, with which the records of
+ * every module declare the keys of the node's configuration.
  */
 @NullMarked
 package io.grape.store.config;
