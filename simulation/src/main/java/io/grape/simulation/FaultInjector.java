@@ -41,6 +41,16 @@ final class FaultInjector {
             case Fault.ClockJump(int node, int ms) -> cluster.node(node).clock().jump(ms * MS);
             case Fault.ClockDrift(int node, int ppm) ->
                 cluster.node(node).clock().drift(ppm);
+            case Fault.WallClockOffset(int node, int offsetMs) ->
+                cluster.wallClocks().setOffset(node, offsetMs);
+            case Fault.MoveEndpoint(int node) -> {
+                if (cluster.node(node).tryMoveEndpoint()) {
+                    cluster.crash(node, false);
+                    cluster.start(node);
+                }
+            }
+            case Fault.DelayCatalog(int group, int delayed) ->
+                network.catalogLoss().set(group, delayed == 1);
             case Fault.Partition(int mask) -> partition(mask);
             case Fault.CutLink(int from, int to) -> network.cut(from, to, true);
             case Fault.RestoreLinks() -> network.restoreLinks();

@@ -21,6 +21,10 @@ package io.grape.simulation;
  * @param atomicReads reads that were checked for parts of atomic writes
  * @param candidateWrites times that a replica applied a write by filter from its candidates
  * @param scannedWrites times that a replica applied one by a scan
+ * @param undroppedReads reads that found the acknowledged writes of a collection after an undrop
+ * @param removedCollections dropped collections removed at the end of their retention
+ * @param renewedReads reads that found renewed points
+ * @param expiredPoints points that expiry deleted before their renewal
  */
 public record RunStats(
         long steps,
@@ -40,9 +44,13 @@ public record RunStats(
         long verifiedEdits,
         long atomicReads,
         long candidateWrites,
-        long scannedWrites) {
+        long scannedWrites,
+        long undroppedReads,
+        long removedCollections,
+        long renewedReads,
+        long expiredPoints) {
     /** Statistics with all counters at zero. */
-    public static final RunStats ZERO = new RunStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    public static final RunStats ZERO = new RunStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /** Returns the sum of these statistics and {@code other}. */
     public RunStats plus(RunStats other) {
@@ -64,6 +72,10 @@ public record RunStats(
                 verifiedEdits + other.verifiedEdits,
                 atomicReads + other.atomicReads,
                 candidateWrites + other.candidateWrites,
-                scannedWrites + other.scannedWrites);
+                scannedWrites + other.scannedWrites,
+                undroppedReads + other.undroppedReads,
+                removedCollections + other.removedCollections,
+                renewedReads + other.renewedReads,
+                expiredPoints + other.expiredPoints);
     }
 }

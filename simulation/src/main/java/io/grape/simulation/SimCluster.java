@@ -14,10 +14,13 @@ import io.grape.simulation.node.SimNode;
 import io.grape.simulation.workload.AtomicHistory;
 import io.grape.simulation.workload.AtomicWorkload;
 import io.grape.simulation.workload.Documents;
+import io.grape.simulation.workload.RetainedPoints;
 import io.grape.simulation.workload.SimClient;
 import io.grape.simulation.workload.WorkloadListener;
 import io.grape.simulation.world.VirtualClock;
 import io.grape.simulation.world.VirtualNetwork;
+import io.grape.simulation.world.WallClocks;
+import io.grape.store.group.HostedGroups;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -62,6 +65,8 @@ final class SimCluster implements AutoCloseable {
     private final List<SimClient> clients = new ArrayList<>();
     private final Documents documents;
     private final List<AtomicHistory> atomicHistories;
+    private final WallClocks wallClocks;
+    private final RetainedPoints retainedPoints;
     private final FaultInjector injector;
     private final DamageInjector damage;
     private final MigrationOperator migrations;
@@ -97,6 +102,8 @@ final class SimCluster implements AutoCloseable {
         this.damage = new DamageInjector(this, config.placement().replicas());
         this.documents = new Documents(config.shards());
         this.atomicHistories = AtomicWorkload.histories(config.groupCapacity(), config.shards());
+        this.wallClocks = new WallClocks(clock, config.totalNodes(), root.split());
+        this.retainedPoints = new RetainedPoints(wallClocks, config.shards());
         this.groups = config.groupCapacity() + 1;
         this.restartAtNs = new long[config.totalNodes()];
         this.isAbsent = new boolean[config.totalNodes()];
@@ -114,10 +121,11 @@ final class SimCluster implements AutoCloseable {
         this.migrations = new MigrationOperator(this, new SplittableRandom(seed ^ MIGRATION_SEED_SALT));
         this.placement = new PlacementOperator(
                 this, IntStream.range(0, config.nodes()).boxed().toList());
-        this.checker = new ClusterChecker(groups, settings.initialTable(), migrations.tracker(), placement.tracker());
+        this.checker = new ClusterChecker(
+                groups, settings.initialTable(), migrations.tracker(), placement.tracker(), wallClocks);
         for (int i = 0; i < config.totalNodes(); i++) {
             isAbsent[i] = i >= config.nodes();
-            SimNode node = new SimNode(settings, i, clock, network, checker, tracer, root.split());
+            SimNode node = new SimNode(settings, i, clock, wallClocks.of(i), network, checker, tracer, root.split());
             nodes.add(node);
             checker.register(node);
         }
@@ -130,6 +138,7 @@ final class SimCluster implements AutoCloseable {
                     history,
                     documents,
                     atomicHistories,
+                    retainedPoints,
                     new Listener(),
                     root.split()));
         }
@@ -178,6 +187,10 @@ final class SimCluster implements AutoCloseable {
     /** Adds a line to the trace if tracing is enabled. */
     void addTrace(Supplier<String> line) {
         trace.add(line);
+    }
+
+    WallClocks wallClocks() {
+        return wallClocks;
     }
 
     DamageInjector damage() {
@@ -425,12 +438,14 @@ final class SimCluster implements AutoCloseable {
         damage.disarm();
         network.heal();
         network.chunkLoss().stop();
+        network.catalogLoss().stop();
         for (SimNode node : nodes) {
             node.disk().setFull(false);
             node.disk().clearPendingFailure();
             node.resume();
             node.setExtraSyncLatency(0);
             node.clock().drift(0);
+            wallClocks.setOffset(node.nodeId(), 0);
             start(node.nodeId());
         }
     }
@@ -465,6 +480,13 @@ final class SimCluster implements AutoCloseable {
             }
         }
         return index == raft.lastIndex() && !members.isJoint();
+    }
+
+    /** Returns whether the metadata leader knows the endpoint of every running member that has moved. */
+    boolean areEndpointsRegistered() {
+        SimNode leader = leader(HostedGroups.METADATA);
+        return leader != null
+                && nodes.stream().filter(SimNode::isUp).allMatch(node -> node.isRegisteredIn(leader.cluster()));
     }
 
     /** Periodically requests that every node be a voter in every group, and returns whether that is the case. */
@@ -543,6 +565,10 @@ final class SimCluster implements AutoCloseable {
                 documents.verifiedEdits(),
                 atomicHistories.stream().mapToLong(AtomicHistory::verifiedReads).sum(),
                 checker.candidateWrites(),
-                checker.scannedWrites());
+                checker.scannedWrites(),
+                retainedPoints.undroppedReads(),
+                checker.removedCollections(),
+                retainedPoints.renewedReads(),
+                retainedPoints.expiredPoints());
     }
 }

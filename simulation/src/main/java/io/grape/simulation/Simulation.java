@@ -207,6 +207,7 @@ public final class Simulation {
                 cluster,
                 "a write from each client",
                 () -> cluster.clients().stream().allMatch(SimClient::isGoalMet));
+        await(cluster, "moved members to be registered", cluster::areEndpointsRegistered);
         await(cluster, "all members to catch up", cluster::isConverged);
         if (config.migrations() > 0 || config.placement().isEnabled()) {
             // A request that was in flight during the earlier wait may have started another migration.

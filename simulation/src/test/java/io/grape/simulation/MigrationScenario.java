@@ -3,6 +3,7 @@ package io.grape.simulation;
 import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.shards.table.InitialShardTable;
 import io.grape.simulation.fault.Fault;
 import io.grape.simulation.fault.FaultScript;
 import io.grape.simulation.fault.TimedFault;
@@ -54,8 +55,19 @@ class MigrationScenario {
     /** Regression test: a destination group dropped the rows of a collection that was not yet in its catalog. */
     @Test
     void destinationWaitsForCollectionsBeforeTakingOwnership() {
-        SimulationConfig config = SimulationConfig.of(3).withGroups(3).withMigrations(10, 4);
-        assertThat(new Simulation(config).run(473).violation()).isNull();
+        int shards = 4;
+        int shard = SimClient.workloadShards(shards).getFirst();
+        int destination = 3 - InitialShardTable.of(shards, 2, List.of(0, 1, 2)).groupOf(shard);
+        FaultScript script = new FaultScript(List.of(
+                new TimedFault(0, new Fault.DelayCatalog(destination, 1)),
+                new TimedFault(700, new Fault.Migrate(shard, destination)),
+                new TimedFault(1_500, new Fault.DelayCatalog(destination, 0))));
+        SimulationConfig config = SimulationConfig.of(3).withGroups(2).withMigrations(1, shards);
+
+        RunResult result = new Simulation(config).run(1, script, false);
+
+        assertThat(result.violation()).isNull();
+        assertThat(result.stats().committedMigrations()).isEqualTo(1);
     }
 
     @Test

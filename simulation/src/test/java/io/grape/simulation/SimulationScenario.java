@@ -43,6 +43,18 @@ class SimulationScenario {
                 .isNull();
     }
 
+    /** The run fails unless the metadata group ends up with both endpoints. */
+    @Test
+    @Tag("extended")
+    void clusterFollowsMembersThatMove() {
+        FaultScript script = FaultScript.parse("600 MoveEndpoint 0\n700 MoveEndpoint 1");
+
+        RunResult result = new Simulation(SimulationConfig.of(3).withFaultDurationMs(1_000)).run(1, script, false);
+
+        assertThat(result.violation()).isNull();
+        assertThat(result.stats().starts()).isEqualTo(5);
+    }
+
     @Test
     @Tag("extended")
     void sameSeedProducesSameHistory() {

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitCallTarget;
+import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
@@ -14,6 +18,10 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.agrona.concurrent.Agent;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +59,18 @@ class ArchitectureTest {
             .orShould()
             .callMethod(System.class, "nanoTime")
             .allowEmptyShould(true);
+
+    /**
+     * The simulator runs what {@code NodeAssembly} creates. The code that only real nodes run therefore must not obtain,
+     * implement or pass on a proposer, or write to a log directly.
+     */
+    private static final ArchRule PROPOSERS_ARE_ASSEMBLED = ArchRuleDefinition.noClasses()
+            .that()
+            .resideInAnyPackage("io.grape.node..", "io.grape.gateway..", "io.grape.cli..")
+            .and()
+            .resideOutsideOfPackage("io.grape.node.assembly")
+            .should()
+            .callCodeUnitWhere(DescribedPredicate.describe("can propose log entries", ArchitectureTest::canPropose));
 
     private static final ArchRule NO_PACKAGE_CYCLES =
             slices().assignedFrom(new PackageSlices()).should().beFreeOfCycles().allowEmptyShould(true);
@@ -119,6 +139,34 @@ class ArchitectureTest {
     }
 
     @Test
+    void onlyTheAssemblyCreatesAgentsThatPropose() {
+        PROPOSERS_ARE_ASSEMBLED.check(classes);
+    }
+
+    @Test
+    void simulatorRunsEveryAgentOfTheAssembly() {
+        Set<String> simulated = classes.get("io.grape.simulation.node.NodeProcess").getMethodCallsFromSelf().stream()
+                .map(call -> call.getTarget().getFullName())
+                .collect(Collectors.toSet());
+        List<String> accessors = classes.get("io.grape.node.assembly.NodeAssembly$Agents").getMethods().stream()
+                .filter(method -> method.getReturnType().getAllInvolvedRawTypes().stream()
+                        .anyMatch(type -> type.isAssignableTo(Agent.class)))
+                .map(JavaMethod::getFullName)
+                .toList();
+
+        assertThat(accessors).isNotEmpty().isSubsetOf(simulated);
+    }
+
+    @Test
+    void detectsProposerOutsideTheAssembly() {
+        JavaClasses bad = compile(
+                "package io.grape.cluster; public interface Proposer { void offer(); }",
+                "package io.grape.cluster; public class Reaper { public Reaper(Proposer proposer) {} }",
+                "package io.grape.node; public class Builder { Object reaper = new io.grape.cluster.Reaper(() -> {}); }");
+        assertThatThrownBy(() -> PROPOSERS_ARE_ASSEMBLED.check(bad)).hasMessageContaining("Reaper");
+    }
+
+    @Test
     void detectsForbiddenModuleDependency() {
         JavaClasses bad = compile(
                 "package io.grape.shards; public class Table {}",
@@ -157,6 +205,18 @@ class ArchitectureTest {
         assertImpure("long now() { return System.nanoTime(); }");
         assertImpure("java.nio.channels.FileChannel file;");
         assertImpure("void run() { Thread.yield(); }");
+    }
+
+    private static boolean canPropose(JavaCall<?> call) {
+        CodeUnitCallTarget target = call.getTarget();
+        boolean passesProposer = Stream.concat(
+                        Stream.of(target.getOwner(), target.getRawReturnType()), target.getRawParameterTypes().stream())
+                .anyMatch(type -> type.getName().equals("io.grape.cluster.Proposer"));
+        boolean passesRing = target.getRawParameterTypes().stream()
+                .anyMatch(type -> type.getName().matches("io\\.grape\\.raft\\.pipeline\\.Inbound(Ring|Router)"));
+        return passesProposer
+                || passesRing
+                || Set.of("offerProposal", "propose").contains(target.getName());
     }
 
     private void assertImpure(String member) {

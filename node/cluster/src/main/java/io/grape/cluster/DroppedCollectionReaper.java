@@ -5,8 +5,8 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.RemoveDroppedEncoder;
 import io.grape.query.trace.PlanText;
-import io.grape.store.admission.ResidentMemory;
 import io.grape.store.capacity.NodeBudget;
+import io.grape.store.capacity.NodeResources;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
 import io.grape.store.catalog.CollectionDescriptor;
@@ -28,8 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.EpochClock;
-import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,9 +50,7 @@ public final class DroppedCollectionReaper implements Agent {
     private final NodeBudget budget;
     private final NodeLimits limits;
     private final Proposer metadata;
-    private final NanoClock clock;
-    private final EpochClock wallClock;
-    private final ResidentMemory memory = ResidentMemory.ofProcess();
+    private final NodeResources resources;
 
     /** The directories of dropped collections. They outlast the removal until the next checkpoint. */
     private final Map<Path, StoreFiles> directories = new HashMap<>();
@@ -64,32 +60,21 @@ public final class DroppedCollectionReaper implements Agent {
 
     private record StoreFiles(int collectionId, long bytes) {}
 
-    /**
-     * @param metadata proposes to the metadata group from this agent's thread
-     * @param clock schedules the work
-     * @param wallClock decides when a retention has ended
-     */
-    public DroppedCollectionReaper(
-            HostedGroups groups,
-            NodeBudget budget,
-            NodeLimits limits,
-            Proposer metadata,
-            NanoClock clock,
-            EpochClock wallClock) {
+    /** @param metadata proposes to the metadata group from this agent's thread */
+    public DroppedCollectionReaper(HostedGroups groups, NodeLimits limits, Proposer metadata, NodeResources resources) {
         this.groups = groups;
-        this.budget = budget;
+        this.budget = resources.budget();
         this.limits = limits;
         this.metadata = metadata;
-        this.clock = clock;
-        this.wallClock = wallClock;
-        this.lastPollNs = clock.nanoTime();
+        this.resources = resources;
+        this.lastPollNs = resources.clock().nanoTime();
     }
 
     @Override
     public int doWork() {
         Catalog<?> catalog = groups.metadata().state().catalog();
-        if (!catalog.dropped().isEmpty() && clock.nanoTime() - lastPollNs >= POLL_INTERVAL_NS) {
-            lastPollNs = clock.nanoTime();
+        if (!catalog.dropped().isEmpty() && resources.clock().nanoTime() - lastPollNs >= POLL_INTERVAL_NS) {
+            lastPollNs = resources.clock().nanoTime();
             requestRemovals(catalog);
         }
         return 0;
@@ -107,7 +92,7 @@ public final class DroppedCollectionReaper implements Agent {
         long compactionBytes = budget.disk().takeRefusedCompactionBytes();
         boolean wouldEnableCompaction = !budget.disk().isNearReserve(compactionBytes - bytesOf(_ -> true));
         long diskBytes = Math.max(headroomBytes, wouldEnableCompaction ? compactionBytes : 0);
-        boolean isMemoryShort = memory.usedPercent() >= MAX_MEMORY_PERCENT;
+        boolean isMemoryShort = resources.usedMemoryPercent().getAsLong() >= MAX_MEMORY_PERCENT;
         Set<Integer> requested = new HashSet<>();
         for (CollectionDescriptor collection : catalog.dropped()) {
             long freeingBytes = bytesOf(id -> catalog.byIdIncludingDropped(id) == null || requested.contains(id));
@@ -129,7 +114,7 @@ public final class DroppedCollectionReaper implements Agent {
         // A follower with a wrong clock must not shorten the retention.
         Instant keptUntil =
                 Objects.requireNonNull(collection.definition().drop()).keptUntil();
-        if (groups.metadata().status().isLeader() && wallClock.time() >= keptUntil.toEpochMilli()) {
+        if (groups.metadata().status().isLeader() && resources.wallClock().time() >= keptUntil.toEpochMilli()) {
             return "its retention has ended";
         }
         for (HostedGroup group : groups.dataGroups()) {
@@ -149,8 +134,10 @@ public final class DroppedCollectionReaper implements Agent {
     private void measureDirectories(Catalog<?> catalog) {
         for (HostedGroup group : groups.dataGroups()) {
             for (Collection collection : group.data().catalog().dropped()) {
-                PointStore store = MappedStore.of(collection.store()).points();
-                directories.put(store.directory(), new StoreFiles(collection.id(), store.fileBytes()));
+                if (collection.store() instanceof MappedStore mapped) {
+                    PointStore store = mapped.points();
+                    directories.put(store.directory(), new StoreFiles(collection.id(), store.fileBytes()));
+                }
             }
         }
         directories.values().removeIf(files -> catalog.live(files.collectionId()) != null);

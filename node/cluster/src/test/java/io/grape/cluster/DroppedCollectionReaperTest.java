@@ -10,8 +10,10 @@ import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.Statuses;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.InitialShardTable;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.capacity.NodeBudget;
+import io.grape.store.capacity.NodeResources;
 import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
@@ -69,13 +71,9 @@ class DroppedCollectionReaperTest {
         Proposer metadata = (_, command, _) -> requestedIds.add(new RemoveDroppedDecoder()
                 .wrapAndApplyHeader(command, 0, new MessageHeaderDecoder())
                 .collectionId());
-        reaper = new DroppedCollectionReaper(
-                groups,
-                new NodeBudget(Long.MAX_VALUE, disk),
-                NodeLimits.defaults(),
-                metadata,
-                () -> nowNs,
-                () -> nowMs);
+        var budget = new NodeBudget(Long.MAX_VALUE, disk);
+        var resources = new NodeResources(() -> nowNs, () -> nowMs, budget, () -> 0, new ClientPressure());
+        reaper = new DroppedCollectionReaper(groups, NodeLimits.defaults(), metadata, resources);
     }
 
     @AfterEach

@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,12 +163,10 @@ public final class EndpointGuard {
     }
 
     /**
-     * Repeats the check with the recovered log, which may have more members than the checkpoint, and returns the link to
-     * the peers. The link of a member stays muted, and its endpoint unrecorded, until a peer connects.
-     *
-     * @param newLink creates the link for a node
+     * Repeats the check with the recovered log, which may have more members than the checkpoint, and returns what the node
+     * announces. The link of a member stays muted, and its endpoint unrecorded, until a peer connects.
      */
-    PeerLink admit(LocalReplicas replicas, Function<EndpointAnnouncer.Self, PeerLink> newLink) {
+    EndpointAnnouncer.Self admit(LocalReplicas replicas, PeerLink link) {
         LocalReplicas.Replica metadata = replicas.get(HostedGroups.METADATA);
         ClusterState cluster = replicas.cluster();
         boolean hasLog = replicas.journalOf(HostedGroups.METADATA)
@@ -186,14 +183,12 @@ public final class EndpointGuard {
         boolean isImplicitMove = isElsewhere() && cluster.registry().isAdded(config.nodeId());
         int moves = isImplicitMove ? nextMove(cluster) : recordedMoves();
         var current = new EndpointRecord(config.nodeId(), config.endpoint(), moves, false);
-        PeerLink link = newLink.apply(
-                new EndpointAnnouncer.Self(config.nodeId(), config.endpoint(), moves, this::onSuperseded));
         if (hasPeers) {
             link.muteUntilReached(() -> save(current));
         } else {
             save(current);
         }
-        return link;
+        return new EndpointAnnouncer.Self(config.nodeId(), config.endpoint(), moves, this::onSuperseded);
     }
 
     private void save(EndpointRecord current) {

@@ -10,6 +10,7 @@ import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.server.status.StatusPages;
 import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.store.group.HostedGroups;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -36,7 +37,7 @@ public final class GrapeNode implements AutoCloseable {
     private final DiskFullClassifier diskFullClassifier;
     private final FatalHandler fatalHandler;
     private final AtomicBoolean closed = new AtomicBoolean();
-    private @Nullable NodeBuilder builder;
+    private NodeBuilder.@Nullable Started started;
     private @Nullable NodeTelemetry telemetry;
 
     private GrapeNode(NodeConfig config) {
@@ -100,8 +101,9 @@ public final class GrapeNode implements AutoCloseable {
             NodeTelemetry telemetry = new NodeTelemetry(config, node.fatalHandler, version());
             node.telemetry = telemetry;
 
-            node.builder = NodeBuilder.start(
-                    node.config, bootstrapPolicy, environment, node.fatalHandler, node.resources, telemetry);
+            node.started = new NodeBuilder(
+                            node.config, bootstrapPolicy, environment, node.fatalHandler, node.resources, telemetry)
+                    .start();
         } catch (RuntimeException | Error ex) {
             // Clean up after an Error too: an embedding process that lacks the required JVM flags keeps running.
             node.closeAfterFailure(ex);
@@ -168,7 +170,13 @@ public final class GrapeNode implements AutoCloseable {
 
     /** Returns the node id of the metadata leader, or -1 if unknown. */
     public int leaderNodeId() {
-        return builder == null ? -1 : builder.status().leaderNodeId();
+        return started == null
+                ? -1
+                : started.replicas()
+                        .get(HostedGroups.METADATA)
+                        .hosted()
+                        .status()
+                        .leaderNodeId();
     }
 
     /** Returns the local replicas. */
@@ -195,11 +203,11 @@ public final class GrapeNode implements AutoCloseable {
                 .tlsCa(config.operation().security().tlsCa());
     }
 
-    private NodeBuilder requireStarted() {
-        if (builder == null) {
+    private NodeBuilder.Started requireStarted() {
+        if (started == null) {
             throw new IllegalStateException("the node did not start");
         }
-        return builder;
+        return started;
     }
 
     /**

@@ -12,16 +12,12 @@ import io.grape.codecs.sbe.NodeEndpointDecoder;
 import io.grape.codecs.sbe.NodeEndpointEncoder;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftGroup;
+import io.grape.raft.pipeline.PeerSender;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.transport.NodeTransport;
-import io.grape.transport.Peer;
-import io.grape.transport.SendOutcome;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -29,6 +25,8 @@ import java.util.function.Supplier;
 import org.agrona.AsciiSequenceView;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,10 +39,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the ingress thread. Does not allocate while the cluster is healthy.
  */
-public final class EndpointAnnouncer {
+public final class EndpointAnnouncer implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger(EndpointAnnouncer.class);
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long TEMPORARY_PEER_LIFETIME_NS = TimeUnit.SECONDS.toNanos(30);
 
     /**
      * The local node.
@@ -56,8 +53,27 @@ public final class EndpointAnnouncer {
      */
     public record Self(int nodeId, String endpoint, int moves, Consumer<String> onSuperseded) {}
 
+    /** Sends a message to an endpoint that may belong to no member. It can be lost. */
+    @FunctionalInterface
+    public interface EndpointSender {
+        /** Sends the first {@code length} bytes of the buffer. */
+        void sendTo(String endpoint, DirectBuffer message, int length);
+    }
+
+    /**
+     * What an announcer needs from its environment.
+     *
+     * @param self the local node
+     * @param endpoints reaches the endpoints at which members may run, or have run
+     * @param onForeignMember receives the node id of a sender with another cluster UID
+     */
+    public record Setup(Self self, EndpointSender endpoints, IntConsumer onForeignMember) {}
+
     private final Self self;
-    private final NodeTransport transport;
+    private final EndpointSender endpoints;
+    private final PeerSender peers;
+    private final Supplier<? extends Collection<Integer>> silentNodes;
+    private final NanoClock clock;
     private final ClusterNodes nodes;
     private final ClusterState cluster;
     private final HostedGroup metadata;
@@ -70,49 +86,46 @@ public final class EndpointAnnouncer {
     private final NodeEndpointDecoder decoder = new NodeEndpointDecoder();
     private final byte[] ownEndpoint;
     private final AsciiSequenceView receivedEndpoint = new AsciiSequenceView();
-
-    /** The ids, beyond those of nodes, under which the transport knows endpoints that belong to no member. */
-    private final Map<String, Integer> temporaryPeers = new HashMap<>();
-
-    private long temporaryPeersExpiryNs;
     private long lastCheckNs;
 
     /**
      * Creates an announcer.
      *
      * @param local proposes to groups that this node leads
-     * @param onForeignMember receives the node id of a sender with another cluster UID
+     * @param silentNodes supplies the members that do not respond
      */
     public EndpointAnnouncer(
-            Self self,
-            NodeTransport transport,
+            Setup setup,
+            PeerSender peers,
             ClusterNodes nodes,
             HostedGroup metadata,
             Proposer local,
-            IntConsumer onForeignMember,
-            long nowNs) {
-        this.self = self;
-        this.transport = transport;
+            Supplier<? extends Collection<Integer>> silentNodes,
+            NanoClock clock) {
+        this.self = setup.self();
+        this.endpoints = setup.endpoints();
+        this.peers = peers;
+        this.silentNodes = silentNodes;
+        this.clock = clock;
         this.nodes = nodes;
         this.cluster = nodes.cluster();
         this.metadata = metadata;
         this.local = local;
-        this.onForeignMember = onForeignMember;
+        this.onForeignMember = setup.onForeignMember();
         this.ownEndpoint = self.endpoint().getBytes(StandardCharsets.UTF_8);
-        this.lastCheckNs = nowNs;
+        this.lastCheckNs = clock.nanoTime();
         nodes.addMove(self.nodeId(), self.moves(), self.endpoint());
     }
 
     /** Returns the number of announcements sent. A cluster without a UID may have members that do not understand them. */
+    @Override
     @HotPath
-    int announceIfDue(long nowNs, Supplier<? extends Collection<Integer>> silentNodes) {
+    public int doWork() {
+        long nowNs = clock.nanoTime();
         if (nowNs - lastCheckNs < INTERVAL_NS || cluster.clusterUid() == 0) {
             return 0;
         }
         lastCheckNs = nowNs;
-        if (!temporaryPeers.isEmpty() && nowNs - temporaryPeersExpiryNs >= 0) {
-            closeTemporaryPeers();
-        }
         if (self.moves() > cluster.registry().movesOf(self.nodeId())) {
             registerOwnMove();
         }
@@ -129,7 +142,7 @@ public final class EndpointAnnouncer {
         for (int i = 0; i < members.size(); i++) {
             int nodeId = members.get(i).nodeId();
             if (isForAll || silent.contains(nodeId)) {
-                sent += transport.sendBulkToPeer(nodeId, buffer, 0, length) == SendOutcome.SENT ? 1 : 0;
+                sent += peers.send(nodeId, buffer, 0, length) ? 1 : 0;
             }
         }
         return sent;
@@ -152,7 +165,7 @@ public final class EndpointAnnouncer {
             if (cluster.nodes().contains(member.nodeId())
                     && !member.endpoint().isEmpty()
                     && !known.contains(member.endpoint())) {
-                sendTo(member.endpoint(), length);
+                endpoints.sendTo(member.endpoint(), buffer, length);
             }
         }
     }
@@ -162,7 +175,7 @@ public final class EndpointAnnouncer {
      *
      * @throws FaultException if it shows that the local data directory is an old copy
      */
-    void onMessage(DirectBuffer message, int offset) {
+    public void onMessage(DirectBuffer message, int offset) {
         decoder.wrapAndApplyHeader(message, offset, header);
         int nodeId = decoder.nodeId();
         int moves = decoder.moves();
@@ -219,7 +232,8 @@ public final class EndpointAnnouncer {
             proposeIfLeader(encode(nodeId, moves, endpoint.getBytes(StandardCharsets.UTF_8)));
         } else if (registeredMoves > 0 && isCurrent && mayCorrect(nodeId, moves < registeredMoves)) {
             String registered = registry.nodes().getOrDefault(nodeId, "");
-            sendTo(endpoint, encode(nodeId, registeredMoves, registered.getBytes(StandardCharsets.UTF_8)));
+            endpoints.sendTo(
+                    endpoint, buffer, encode(nodeId, registeredMoves, registered.getBytes(StandardCharsets.UTF_8)));
         }
     }
 
@@ -238,20 +252,9 @@ public final class EndpointAnnouncer {
         }
     }
 
-    private void sendTo(String endpoint, int length) {
-        Integer peerId = temporaryPeers.get(endpoint);
-        if (peerId == null) {
-            peerId = MemberConfig.MAX_NODE_ID + 1 + temporaryPeers.size();
-            temporaryPeers.put(endpoint, peerId);
-            transport.addPeer(new Peer(peerId, endpoint));
-        }
-        temporaryPeersExpiryNs = lastCheckNs + TEMPORARY_PEER_LIFETIME_NS;
-        transport.sendBulkToPeer(peerId, buffer, 0, length);
-    }
-
-    private void closeTemporaryPeers() {
-        temporaryPeers.values().forEach(transport::removePeer);
-        temporaryPeers.clear();
+    @Override
+    public String roleName() {
+        return "endpoints";
     }
 
     private int encode(int nodeId, int moves, byte[] endpoint) {

@@ -101,11 +101,6 @@ public final class PeerDiscovery {
         silentNodes = nodeIds;
     }
 
-    @HotPath
-    Supplier<? extends Collection<Integer>> silentNodes() {
-        return silentNodes;
-    }
-
     /** Returns the peers whose addresses are known. */
     List<Peer> peers() {
         return nodes.peers();

@@ -1,5 +1,6 @@
 package io.grape.server;
 
+import io.grape.cluster.MemberConfig;
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ImportChunkDecoder;
@@ -14,7 +15,11 @@ import io.grape.transport.NodeTransport;
 import io.grape.transport.Peer;
 import io.grape.transport.SendOutcome;
 import java.nio.ByteOrder;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
@@ -33,37 +38,38 @@ public final class PeerLink implements PeerSender, Agent {
     /** Fragments polled per duty cycle (two 256 KiB chunks), which bounds the delay to log entries. */
     private static final int BULK_FRAGMENT_LIMIT = 256;
 
+    private static final long TEMPORARY_PEER_LIFETIME_NS = TimeUnit.SECONDS.toNanos(30);
+
     private final NodeTransport transport;
     private final int maxLength;
     private final PeerDiscovery discovery;
-    private final EndpointAnnouncer announcer;
     private final NanoClock clock;
     private volatile @Nullable Runnable onReached;
     private volatile @Nullable Thread ingressThread;
     private List<Peer> currentPeers = List.of();
 
+    /** The ids, beyond those of nodes, under which the transport knows endpoints that belong to no member. */
+    private final Map<String, Integer> temporaryPeers = new HashMap<>();
+
+    private long temporaryPeersExpiryNs;
+
     /** Thrown by the next duty cycle, because Aeron only logs the exceptions of a message handler. */
     private @Nullable RuntimeException failure;
 
     private ChunkHandler chunkHandler = (message, offset, length) -> true;
+    private @Nullable EndpointAnnouncer announcer;
     private final MessageHandler onBulk = this::onBulk;
 
     /** @param maxLength maximum length of an inbound chunk in bytes */
-    public PeerLink(
-            NodeTransport transport,
-            int maxLength,
-            PeerDiscovery discovery,
-            EndpointAnnouncer announcer,
-            NanoClock clock) {
+    public PeerLink(NodeTransport transport, int maxLength, PeerDiscovery discovery, NanoClock clock) {
         this.transport = transport;
         this.maxLength = maxLength;
         this.discovery = discovery;
-        this.announcer = announcer;
         this.clock = clock;
     }
 
     /**
-     * Sends nothing except addresses until a peer connects to this node. Call before the agent starts.
+     * Sends nothing except addresses and endpoints until a peer connects to this node. Call before the agent starts.
      *
      * @param action runs on the ingress thread when that happens
      */
@@ -77,13 +83,30 @@ public final class PeerLink implements PeerSender, Agent {
         int templateId =
                 message.getShort(offset + MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN)
                         & 0xFFFF;
-        if (onReached != null && templateId != NodeAddressesDecoder.TEMPLATE_ID) {
+        if (onReached != null && !isAboutAddresses(templateId)) {
             return false;
         }
         SendOutcome outcome = isBulk(templateId)
                 ? transport.sendBulkToPeer(nodeId, message, offset, length)
                 : transport.sendToPeer(nodeId, message, offset, length);
         return outcome == SendOutcome.SENT;
+    }
+
+    /** Sends a message to an endpoint that may belong to no member. Ingress thread only. */
+    public void sendTo(String endpoint, DirectBuffer message, int length) {
+        Integer peerId = temporaryPeers.get(endpoint);
+        if (peerId == null) {
+            peerId = MemberConfig.MAX_NODE_ID + 1 + temporaryPeers.size();
+            temporaryPeers.put(endpoint, peerId);
+            transport.addPeer(new Peer(peerId, endpoint));
+        }
+        temporaryPeersExpiryNs = clock.nanoTime() + TEMPORARY_PEER_LIFETIME_NS;
+        transport.sendBulkToPeer(peerId, message, 0, length);
+    }
+
+    private void closeTemporaryPeers() {
+        temporaryPeers.values().forEach(transport::removePeer);
+        temporaryPeers.clear();
     }
 
     @Override
@@ -130,9 +153,10 @@ public final class PeerLink implements PeerSender, Agent {
             onReached = null;
         }
         long nowNs = clock.nanoTime();
-        return discovery.queryIfDue(this, nowNs)
-                + announcer.announceIfDue(nowNs, discovery.silentNodes())
-                + transport.pollBulk(onBulk, BULK_FRAGMENT_LIMIT);
+        if (!temporaryPeers.isEmpty() && nowNs - temporaryPeersExpiryNs >= 0) {
+            closeTemporaryPeers();
+        }
+        return discovery.queryIfDue(this, nowNs) + transport.pollBulk(onBulk, BULK_FRAGMENT_LIMIT);
     }
 
     /** Peers are only ever added, so that a removed node can still be notified of its removal. */
@@ -160,7 +184,7 @@ public final class PeerLink implements PeerSender, Agent {
         }
         if (templateId == NodeEndpointDecoder.TEMPLATE_ID) {
             try {
-                announcer.onMessage(message, offset);
+                Objects.requireNonNull(announcer).onMessage(message, offset);
             } catch (RuntimeException ex) {
                 failure = ex;
             }
@@ -173,12 +197,18 @@ public final class PeerLink implements PeerSender, Agent {
     private static boolean isBulk(int templateId) {
         return templateId == InstallSnapshotDecoder.TEMPLATE_ID
                 || templateId == ImportChunkDecoder.TEMPLATE_ID
-                || templateId == NodeAddressesDecoder.TEMPLATE_ID;
+                || isAboutAddresses(templateId);
     }
 
-    /** Sets the handler for inbound chunks. Chunks that arrive earlier are dropped, and the sender retransmits them. */
-    public void setChunkHandler(ChunkHandler handler) {
-        chunkHandler = handler;
+    @HotPath
+    private static boolean isAboutAddresses(int templateId) {
+        return templateId == NodeAddressesDecoder.TEMPLATE_ID || templateId == NodeEndpointDecoder.TEMPLATE_ID;
+    }
+
+    /** Sets the receivers of inbound chunks and endpoints. Call before the agent starts. */
+    public void setHandlers(ChunkHandler chunks, EndpointAnnouncer endpoints) {
+        chunkHandler = chunks;
+        announcer = endpoints;
     }
 
     /** Receives shard and snapshot chunks. */

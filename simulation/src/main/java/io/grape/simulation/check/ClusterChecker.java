@@ -6,6 +6,8 @@ import io.grape.simulation.move.MigrationTracker;
 import io.grape.simulation.move.ReplicaMoveTracker;
 import io.grape.simulation.node.NodeObserver;
 import io.grape.simulation.node.SimNode;
+import io.grape.simulation.world.WallClocks;
+import io.grape.store.catalog.Catalog;
 import io.grape.store.state.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,7 @@ public final class ClusterChecker implements NodeObserver {
     private final List<GroupChecker> groups = new ArrayList<>();
     private final ExecutedWrites executions = new ExecutedWrites();
     private final MigrationChecker migrations;
+    private final RetentionChecker retention;
     private final MigrationTracker migrationTracker;
     private final ReplicaMoveTracker replicaMoveTracker;
     private long candidateWrites;
@@ -30,9 +33,15 @@ public final class ClusterChecker implements NodeObserver {
      * @param initialTable shard table at bootstrap
      * @param migrations receives the commands of shard migrations
      * @param replicas receives membership and placement entries
+     * @param wallClocks the nodes' clocks
      */
     public ClusterChecker(
-            int groups, ShardTable initialTable, MigrationTracker migrations, ReplicaMoveTracker replicas) {
+            int groups,
+            ShardTable initialTable,
+            MigrationTracker migrations,
+            ReplicaMoveTracker replicas,
+            WallClocks wallClocks) {
+        this.retention = new RetentionChecker(wallClocks);
         this.migrations = new MigrationChecker(groups, initialTable);
         this.migrationTracker = migrations;
         this.replicaMoveTracker = replicas;
@@ -92,6 +101,16 @@ public final class ClusterChecker implements NodeObserver {
     @Override
     public void onInternalCommand(int groupId, long index, StateMachine state) {
         migrations.recordDroppedColumns(groupId, index, state);
+    }
+
+    @Override
+    public void onCatalog(Catalog<?> catalog) {
+        retention.onApplied(catalog);
+    }
+
+    /** Returns the number of dropped collections that were removed at the end of their retention. */
+    public long removedCollections() {
+        return retention.removals();
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.grape.shards.migration.group.ShardViews;
 import io.grape.simulation.move.LoggedMigrationCommand;
 import io.grape.simulation.move.MigrationStage;
 import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.ownership.OwnedShards;
@@ -33,7 +34,7 @@ import java.util.stream.Collectors;
  *
  * <ul>
  *   <li>At most one group accepts writes for a shard, and no other group serves reads of it meanwhile.
- *   <li>The new owner has exactly the rows that the source sealed.
+ *   <li>The new owner has exactly the rows that the source sealed, except those of collections that were removed since.
  *   <li>A group has rows only of the shards that it owns or hides, and none of a shard whose import begins.
  *   <li>A committed migration is never aborted, or vice versa.
  *   <li>At the end of a run, each shard is served by the group in the shard table and has no state elsewhere.
@@ -51,11 +52,12 @@ final class MigrationChecker {
 
     private record GroupShard(int groupId, int shard) {}
 
-    /** The row count of a shard and an order-independent hash of its rows. */
+    /** The number of rows that a collection has in a shard, and an order-independent hash of them. */
     private record Content(long rows, long hash) {}
 
     /** The content and columns of a shard when it was sealed, and the position of the seal in the log and in version order. */
-    private record SealedShard(Content content, int groupId, long index, Set<ColumnKey> columns, long position) {}
+    private record SealedShard(
+            Map<Integer, Content> content, int groupId, long index, Set<ColumnKey> columns, long position) {}
 
     /** A group's epoch for a shard from some log index onward, and the fixed read position if writes are frozen. */
     private record OwnershipPeriod(long epoch, long frozenAt) {
@@ -177,8 +179,8 @@ final class MigrationChecker {
                 ownership.sealedFor() == command.migrationId() && ownership.closedThrough() == command.migrationId();
         if (isOwned && command.step() == MigrationStage.OWN) {
             SealedShard source = sealed.get(key);
-            Content destinationContent = content(shard, state);
-            if (source == null || !destinationContent.equals(source.content())) {
+            Map<Integer, Content> destinationContent = content(shard, state);
+            if (source == null || !destinationContent.equals(withoutRemoved(source.content(), state))) {
                 throw violation(command, "sealed " + source + ", but the new owner has " + destinationContent);
             }
             periods.put(index, new OwnershipPeriod(epoch, source.position()));
@@ -196,7 +198,7 @@ final class MigrationChecker {
                 views.destination().ownership().staging() != 0 && views.cursor().attempt() == 0;
         if (!shards.owns(shard)
                 && (!isHidden || awaitsFirstChunk)
-                && content(shard, state).rows() > 0) {
+                && !content(shard, state).isEmpty()) {
             throw violation(command, "has rows left in a group that does not own it");
         }
     }
@@ -236,10 +238,23 @@ final class MigrationChecker {
                 "migration " + command.migrationId() + " of shard " + command.shard() + " " + detail);
     }
 
-    private Content content(int shard, StateMachine state) {
-        long rows = 0;
-        long hash = 0;
+    /** A collection that the group does not know yet has not been removed, so its rows remain in the result. */
+    private static Map<Integer, Content> withoutRemoved(Map<Integer, Content> content, StateMachine state) {
+        Catalog<?> catalog = state.catalog();
+        Map<Integer, Content> remaining = new TreeMap<>(content);
+        remaining
+                .keySet()
+                .removeIf(id -> catalog.byIdIncludingDropped(id) == null
+                        && (id & ~ShardHash.BY_KEY_FLAG) < catalog.nextCollectionId());
+        return remaining;
+    }
+
+    /** Returns the content by collection id, for the collections that have rows in the shard. */
+    private Map<Integer, Content> content(int shard, StateMachine state) {
+        Map<Integer, Content> content = new TreeMap<>();
         for (Collection collection : state.stores().collections().allIncludingDropped()) {
+            long rows = 0;
+            long hash = 0;
             try (PointReader reader = collection.store().newReader()) {
                 for (PointReader.IterationResult visit = reader.next(1);
                         visit != PointReader.IterationResult.END;
@@ -251,8 +266,11 @@ final class MigrationChecker {
                     }
                 }
             }
+            if (rows > 0) {
+                content.put(collection.id(), new Content(rows, hash));
+            }
         }
-        return new Content(rows, hash);
+        return content;
     }
 
     private int shardOf(int collectionId, long idHigh, long idLow) {

@@ -36,6 +36,12 @@ public final class Violation extends RuntimeException {
         UPDATES_MATCH_MODEL,
         /** Reads show all or none of each atomic write: all if it was acknowledged, and none if it was rejected. */
         ATOMICITY,
+        /** A dropped collection is kept until some node's clock has shown the end of its retention. */
+        DROP_IS_RETAINED,
+        /** A collection has every acknowledged write, however often it was dropped and undropped. */
+        UNDROP_RETURNS_WRITES,
+        /** A point whose deadline was extended exists until some node's clock has shown the new deadline. */
+        RENEWED_POINT_SURVIVES,
         /** A healed cluster makes progress. */
         LIVENESS,
         /** A node never throws an unexpected exception or reports corruption on an intact disk. */

@@ -166,7 +166,9 @@ final class SeedRunner {
                 "%s: %,d log entries, %,d acknowledged writes, %,d responses, %,d follower reads, %,d elections, "
                         + "%,d node starts, %,d snapshots installed, %,d migrations committed, "
                         + "%,d migrations aborted, %,d replica moves, %,d step-triggered faults, %,d edits verified, "
-                        + "%,d reads of atomic writes, %,d writes by filter applied from candidates and %,d by a scan%n",
+                        + "%,d reads of atomic writes, %,d writes by filter applied from candidates and %,d by a scan, "
+                        + "%,d reads after an undrop, %,d dropped collections removed, %,d reads of renewed points, "
+                        + "%,d points expired%n",
                 verdict,
                 total.committed(),
                 total.acknowledged(),
@@ -182,7 +184,11 @@ final class SeedRunner {
                 total.verifiedEdits(),
                 total.atomicReads(),
                 total.candidateWrites(),
-                total.scannedWrites());
+                total.scannedWrites(),
+                total.undroppedReads(),
+                total.removedCollections(),
+                total.renewedReads(),
+                total.expiredPoints());
         out.flush();
     }
 

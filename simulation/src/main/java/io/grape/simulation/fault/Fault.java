@@ -29,6 +29,15 @@ public sealed interface Fault {
     /** Sets the drift of the node's clock in parts per million. */
     record ClockDrift(int node, int ppm) implements Fault {}
 
+    /** Steps the node's wall clock to an offset from the true time, which is negative if the clock is behind. */
+    record WallClockOffset(int node, int offsetMs) implements Fault {}
+
+    /** Restarts a running member at another port, as after {@code --moved-from}. */
+    record MoveEndpoint(int node) implements Fault {}
+
+    /** Keeps catalog changes from reaching a data group (1), or lets them through again (0). */
+    record DelayCatalog(int group, int delayed) implements Fault {}
+
     /** Partitions the nodes in the mask from all other nodes. */
     record Partition(int mask) implements Fault {}
 

@@ -10,6 +10,7 @@ import java.util.SplittableRandom;
  */
 public final class ScriptGenerator {
     private static final int PERCENT = 100;
+    private static final int DAY_MS = 86_400_000;
 
     private final SplittableRandom random;
     private final int nodes;
@@ -69,6 +70,12 @@ public final class ScriptGenerator {
             addMembershipChanges();
         } else if (chance(20)) {
             addBitFlips();
+        }
+        if (chance(40)) {
+            addWallClockSteps();
+        }
+        if (chance(15)) {
+            add(randomTimeMs(), new Fault.MoveEndpoint(randomNode()));
         }
         return new FaultScript(faults);
     }
@@ -173,6 +180,16 @@ public final class ScriptGenerator {
                     randomTimeMs(),
                     new Fault.ClockJump(randomNode(), chance(70) ? randomBetween(1, 200) : randomBetween(200, 5_000)));
             add(randomTimeMs(), new Fault.ClockDrift(randomNode(), randomBetween(-50_000, 50_000)));
+        }
+    }
+
+    private void addWallClockSteps() {
+        for (int i = randomCount(3); i > 0; i--) {
+            int node = randomNode();
+            int atMs = randomTimeMs();
+            int maxOffsetMs = chance(80) ? 3_000 : DAY_MS;
+            add(atMs, new Fault.WallClockOffset(node, randomBetween(-maxOffsetMs, maxOffsetMs)));
+            add(atMs + randomBetween(50, 1_500), new Fault.WallClockOffset(node, 0));
         }
     }
 

@@ -1,6 +1,8 @@
 package io.grape.simulation.node;
 
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.Consistency;
+import io.grape.codecs.sbe.DropCollectionEncoder;
 import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.ReadIndexResponseEncoder;
@@ -71,6 +73,10 @@ final class BugInjector implements NodeStreams {
                     downgradeConsistency(copy);
                     if (header.templateId() == UpdateDecoder.TEMPLATE_ID) {
                         alterUpdate(copy);
+                    }
+                    if (defect == Defect.DROP_IGNORES_RETENTION
+                            && header.templateId() == DropCollectionEncoder.TEMPLATE_ID) {
+                        new DropCollectionEncoder().wrap(copy, BODY_OFFSET).isPermanent(BooleanType.TRUE);
                     }
                     boolean isConsumed = handler.onMessage(copy, 0, copy.capacity(), stream);
                     replyBeforeCommit(copy);

@@ -4,21 +4,30 @@ import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ExpirePointsDecoder;
 import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.SetCatalogDecoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.raft.pipeline.EntryApplier;
 import io.grape.simulation.move.LoggedMigrationCommand;
 import io.grape.simulation.move.ReplicaMoveTracker;
+import io.grape.simulation.world.CatalogLoss;
 import io.grape.simulation.world.ChunkLoss;
+import io.grape.simulation.world.VirtualNetwork;
 import io.grape.store.apply.Candidates;
 import io.grape.store.apply.DataStateMachine;
+import io.grape.store.expiry.ExpiryBatch;
+import io.grape.store.group.HostedGroups;
 import io.grape.store.request.Replies;
 import io.grape.store.request.UpdateCounts;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StateSample;
+import io.grape.store.storage.CollectionStore;
+import io.grape.vectors.query.StoreView;
 import java.nio.ByteOrder;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -34,6 +43,7 @@ final class CheckedApplier implements EntryApplier, Replies {
 
     private static final int SEQUENCE_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + UpsertDecoder.sequenceEncodingOffset();
+    private static final int NO_TEMPLATE = -1;
     private static final int SKIP_INTERVAL = 100;
     private static final int SCAN_INTERVAL = 3;
     private static final long PRIME = 0x100_0000_01B3L;
@@ -44,6 +54,7 @@ final class CheckedApplier implements EntryApplier, Replies {
     private final NodeObserver observer;
     private final Defect defect;
     private final ChunkLoss chunkLoss;
+    private final CatalogLoss catalogLoss;
     private final StateSample sample = new StateSample();
     private StateMachine state;
     private long clientId;
@@ -58,13 +69,14 @@ final class CheckedApplier implements EntryApplier, Replies {
      */
     @SuppressWarnings("NullAway.Init") // state is set later to break a circular dependency
     CheckedApplier(
-            int nodeId, int groupId, Replies replies, NodeObserver observer, Defect defect, ChunkLoss chunkLoss) {
+            int nodeId, int groupId, Replies replies, NodeObserver observer, Defect defect, VirtualNetwork network) {
         this.nodeId = nodeId;
         this.groupId = groupId;
         this.replies = replies;
         this.observer = observer;
         this.defect = defect;
-        this.chunkLoss = chunkLoss;
+        this.chunkLoss = network.chunkLoss();
+        this.catalogLoss = network.catalogLoss();
     }
 
     void state(StateMachine machine) {
@@ -78,18 +90,26 @@ final class CheckedApplier implements EntryApplier, Replies {
             clientId = payload.getLong(offset + CLIENT_OFFSET, ByteOrder.LITTLE_ENDIAN);
             sequence = payload.getLong(offset + SEQUENCE_OFFSET, ByteOrder.LITTLE_ENDIAN);
         }
-        boolean isLost = defect.losesChunks()
-                && entryType == EntryType.COMMAND.value()
-                && LoggedMigrationCommand.templateOf(payload, offset) == ImportChunkDecoder.TEMPLATE_ID
-                && chunkLoss.isLost(groupId, index);
-        if (isLost) {
+        int template = entryType == EntryType.COMMAND.value()
+                ? LoggedMigrationCommand.templateOf(payload, offset)
+                : NO_TEMPLATE;
+        if (isLost(template, index)) {
             state.apply(index, EntryType.NO_OP.value(), payload, offset, 0);
         } else if (isClientWrite && defect == Defect.SKIPPED_APPLY && (index + nodeId) % SKIP_INTERVAL == 0) {
             state.apply(index, EntryType.NO_OP.value(), payload, offset, 0);
         } else if (isClientWrite && defect == Defect.NO_DEDUPLICATION) {
             state.apply(index, entryType, withUniqueClientId(index, payload, offset, length), 0, length);
-        } else if (isClientWrite && LoggedMigrationCommand.templateOf(payload, offset) == UpdateDecoder.TEMPLATE_ID) {
+        } else if (template == UpdateDecoder.TEMPLATE_ID) {
             applyUpdate(index, payload, offset, length);
+        } else if (template == ExpirePointsDecoder.TEMPLATE_ID && defect == Defect.EXPIRY_IGNORES_RENEWAL) {
+            ExpiryBatch batch = ExpiryBatch.decode(payload, offset);
+            DirectBuffer later = new ExpiryBatch(
+                            batch.collectionId(), batch.schemaVersion(), 2 * batch.nowMs(), batch.points())
+                    .encode();
+            state.apply(index, entryType, later, 0, later.capacity());
+        } else if (template == SetCatalogDecoder.TEMPLATE_ID && defect == Defect.DROP_LOSES_POINT) {
+            state.apply(index, entryType, payload, offset, length);
+            state.stores().collections().dropped().forEach(dropped -> deleteOnePoint(dropped.store()));
         } else {
             state.apply(index, entryType, payload, offset, length);
         }
@@ -100,6 +120,22 @@ final class CheckedApplier implements EntryApplier, Replies {
         } else {
             report(index, entryType, payload, offset, length);
         }
+    }
+
+    private boolean isLost(int template, long index) {
+        return (template == ImportChunkDecoder.TEMPLATE_ID && defect.losesChunks() && chunkLoss.isLost(groupId, index))
+                || (template == SetCatalogDecoder.TEMPLATE_ID && catalogLoss.isLost(groupId, index));
+    }
+
+    /** Deletes the point with the lowest id, so that all replicas still agree. */
+    private static void deleteOnePoint(CollectionStore store) {
+        StoreView view = store.writerView();
+        IntStream.range(0, view.rowCount())
+                .filter(view::isLive)
+                .mapToLong(view::idLow)
+                .min()
+                .ifPresent(id -> store.delete(0, id));
+        store.publish();
     }
 
     /** One replica in three ignores the candidates and scans, so the state hashes compare the two ways at every entry. */
@@ -146,6 +182,9 @@ final class CheckedApplier implements EntryApplier, Replies {
         if (entryType == EntryType.COMMAND.value() && !isWrite(payload, offset)) {
             observer.onInternalCommand(groupId, index, state);
         }
+        if (groupId == HostedGroups.METADATA) {
+            observer.onCatalog(state.catalog());
+        }
         if (ReplicaMoveTracker.isPlacementEntry(entryType, payload, offset)) {
             observer.onPlacementEntry(
                     new ReplicaMoveTracker.ReplicaEntry(nodeId, groupId, index, entryType, payload, offset, length));
@@ -182,10 +221,15 @@ final class CheckedApplier implements EntryApplier, Replies {
 
     @Override
     public void written(long sessionId, long correlationId, long index, int changed, boolean duplicate) {
+        written(sessionId, correlationId, index, changed, 0, duplicate);
+    }
+
+    @Override
+    public void written(long sessionId, long correlationId, long index, int changed, int replaced, boolean duplicate) {
         if (!duplicate) {
             observer.onExecuted(nodeId, groupId, index, clientId, sequence);
         }
-        replies.written(sessionId, correlationId, index, changed, duplicate);
+        replies.written(sessionId, correlationId, index, changed, replaced, duplicate);
     }
 
     @Override

@@ -30,6 +30,12 @@ public enum Defect {
     UPDATE_CUT_SHORT,
     /** Apply ignores the points that have changed since the leader found the candidates of an update. */
     STALE_CANDIDATES,
+    /** A drop removes its collection at once. */
+    DROP_IGNORES_RETENTION,
+    /** A group loses one point of a collection when it learns of its drop. */
+    DROP_LOSES_POINT,
+    /** Expiry deletes the points that the leader found, even if they have been renewed since. */
+    EXPIRY_IGNORES_RENEWAL,
     /** Disables guard 1: a sealed source resumes writes on its own, as if after a timeout. */
     UNSEALS_BY_TIMER,
     /** Disables guard 2: the destination is reported ready before its copy is complete. */

@@ -1,6 +1,7 @@
 package io.grape.simulation.node;
 
 import io.grape.simulation.move.ReplicaMoveTracker;
+import io.grape.store.catalog.Catalog;
 import io.grape.store.state.StateMachine;
 import org.agrona.DirectBuffer;
 
@@ -39,6 +40,9 @@ public interface NodeObserver {
 
     /** Called after a replica has applied a command other than a client write, such as a schema change. */
     void onInternalCommand(int groupId, long index, StateMachine state);
+
+    /** Called after a replica of the metadata group has applied an entry. */
+    void onCatalog(Catalog<?> catalog);
 
     /** Called when a replica applies a write by filter, either by a scan or from its candidates. */
     void onFilteredWrite(boolean isScan);

@@ -14,13 +14,13 @@ import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.pipeline.InboundRing;
 import io.grape.raft.pipeline.JournalMaintenance;
+import io.grape.server.EndpointAnnouncer;
 import io.grape.server.session.SessionPolicy;
 import io.grape.server.session.SessionRegistry;
 import io.grape.simulation.world.LocalClock;
 import io.grape.simulation.world.VirtualDisk;
 import io.grape.simulation.world.VirtualNetwork;
-import io.grape.store.capacity.ClientPressure;
-import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.capacity.NodeResources;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.query.QueryWorker;
@@ -32,6 +32,7 @@ import java.util.function.Function;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.CompositeAgent;
+import org.agrona.concurrent.EpochClock;
 
 /**
  * One incarnation of a simulated node, from opening the journal until a crash. It runs the agents of the
@@ -46,6 +47,7 @@ final class NodeProcess {
             List<SimSnapshotStore> snapshots,
             SimStores stores,
             LocalClock clock,
+            EpochClock wallClock,
             VirtualNetwork network,
             NodeObserver observer,
             ReplicaTracer tracer) {}
@@ -68,10 +70,16 @@ final class NodeProcess {
      * Recovers the journal and creates the agents.
      *
      * @param incarnation number that increases with every start
+     * @param self the node's endpoint
      * @param random source of salts, timeouts and sync latencies
      * @throws FaultException if the journal cannot be opened
      */
-    NodeProcess(Environment environment, long storageId, long incarnation, SplittableRandom random) {
+    NodeProcess(
+            Environment environment,
+            long storageId,
+            long incarnation,
+            EndpointAnnouncer.Self self,
+            SplittableRandom random) {
         this.environment = environment;
         NodeSettings settings = environment.settings();
         int nodeId = environment.nodeId();
@@ -99,15 +107,17 @@ final class NodeProcess {
         agents = node.connect(new NodeAssembly.Ports(
                 defect == Defect.NONE ? streams : new BugInjector(streams, defect, registry, node.groups()),
                 streams,
+                new EndpointAnnouncer.Setup(self, streams::sendTo, peer -> {
+                    throw new IllegalStateException("node " + peer + " has another cluster UID");
+                }),
                 SessionPolicy.unauthenticated(new AtomicLong(random.nextLong())::getAndIncrement),
                 _ -> defect == Defect.SYNC_REPORTED_EARLY ? journal::writtenPosition : journalSync::visiblePosition,
                 () -> "the disk is full",
                 new UnmeasuredLatency(),
-                new ClientPressure(),
                 _ -> List.of(),
                 Runnable::run,
-                DiskSpaceMonitor.UNLIMITED,
-                () -> 0));
+                random.nextLong(1, Long.MAX_VALUE),
+                NodeResources.unlimited(environment.clock(), environment.wallClock())));
         migrationBugs = new MigrationBugInjector(node.groups(), ring, defect);
         maintenance = JournalMaintenance.of(journal, pipeline.table());
         // Without the registrar, the cluster would stay at the initial feature version.
@@ -126,13 +136,15 @@ final class NodeProcess {
             case 0 -> {
                 migrationBugs.doWork(nowNs);
                 agents.ingress().doWork();
-                agents.health().doWork();
+                streams.pollEndpoints(agents.endpoints());
+                agents.endpoints().doWork();
+                runAll(agents.onIngressThread());
             }
             case 1 -> {
                 environment.tracer().onCycleStart(environment.nodeId(), journalSync.visiblePosition());
                 pipeline.doWork();
                 environment.tracer().onCycleEnd(environment.nodeId(), journal.writtenPosition());
-                node.queries().doWork();
+                agents.queries().doWork();
                 placementAgents.doWork();
             }
             case 2 -> journalSync.doWork(nowNs);
@@ -140,11 +152,17 @@ final class NodeProcess {
             case 4 -> {
                 for (QueryWorker worker : queryWorkers) {
                     while (worker.doWork() > 0) {
-                        node.queries().doWork();
+                        agents.queries().doWork();
                     }
                 }
             }
             default -> doBackgroundWork();
+        }
+    }
+
+    private static void runAll(List<Agent> agents) throws Exception {
+        for (Agent agent : agents) {
+            agent.doWork();
         }
     }
 
@@ -160,7 +178,8 @@ final class NodeProcess {
         maintenance.doWork();
         runReplicaAgents(ReplicaStorage.Agents::compaction);
         environment.stores().doWork();
-        agents.monitoring().agent().doWork();
+        runAll(agents.onMonitorThread());
+        agents.indexReports().doWork();
         // Without an injected fault, a failed checksum or consistency check is a bug.
         for (HostedGroup group : node.groups().dataGroups()) {
             if (group.isQuarantined() && !group.state().quarantine().reason().equals(SimNode.INJECTED_CORRUPTION)) {

@@ -59,6 +59,8 @@ public record NodeSettings(
     /** Journal directory on a node's virtual disk. */
     public static final Path JOURNAL = Path.of("journal");
 
+    static final int FIRST_PORT = 9410;
+
     static final long MS = 1_000_000;
     /** The production thresholds, with a cool-down and a concurrency that suit short runs with few shards. */
     public static final PlannerLimits PLANNER = new PlannerLimits(
@@ -75,7 +77,11 @@ public record NodeSettings(
 
     static final RaftLimits RAFT = new RaftLimits(16, 2048, 8, 16 << 10, 32 << 10, 64, 2048);
     static final PipelineConfig PIPELINE = new PipelineConfig(5 * MS, 300 * MS, 64, 4 << 10);
-    static final NodeLimits LIMITS = new NodeLimits(32 << 10, 64, 64, 1024, 16, 64, 8, 32 << 10, 1 << 30, 1 << 30, 0);
+    /** Short enough that some dropped collections are removed within a run. */
+    private static final int DROP_RETENTION_MS = 400;
+
+    static final NodeLimits LIMITS =
+            new NodeLimits(32 << 10, 64, 64, 1024, 16, 64, 16, 32 << 10, 1 << 30, 1 << 30, DROP_RETENTION_MS);
     /** Short enough that disconnected clients expire within a run. */
     static final int CLIENT_EXPIRY_MS = 3_200;
 
@@ -159,14 +165,18 @@ public record NodeSettings(
         return InitialShardTable.of(shards, groups, initialVoters());
     }
 
-    /** Returns the endpoint of a node. */
+    /** Returns the initial endpoint of a node. */
     public static String endpoint(int node) {
-        return "node" + node;
+        return endpoint(node, FIRST_PORT);
     }
 
-    /** Returns the id of the node at an endpoint. */
+    static String endpoint(int node, int port) {
+        return "node" + node + ":" + port;
+    }
+
+    /** Returns the id of the node at an endpoint. The virtual network ignores ports. */
     public static int nodeAt(String endpoint) {
-        return Integer.parseInt(endpoint.substring("node".length()));
+        return Integer.parseInt(endpoint.substring("node".length(), endpoint.indexOf(':')));
     }
 
     private int scale() {

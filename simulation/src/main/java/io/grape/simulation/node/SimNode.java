@@ -6,6 +6,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.assembly.ReplicaLifecycle;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.journal.GroupLog;
+import io.grape.server.EndpointAnnouncer;
 import io.grape.shards.ShardTable;
 import io.grape.simulation.world.LocalClock;
 import io.grape.simulation.world.VirtualClock;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.agrona.concurrent.AgentTerminationException;
+import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,11 @@ public final class SimNode {
     private State state = State.DOWN;
     private long incarnation;
     private long wipes;
+    private int port = NodeSettings.FIRST_PORT;
+
+    /** How often the node has moved, according to its disk. */
+    private int moves;
+
     private long pausedUntilNs;
     private @Nullable NodeProcess process;
     private long earlierFollowerReads;
@@ -68,6 +75,7 @@ public final class SimNode {
             NodeSettings settings,
             int nodeId,
             VirtualClock globalClock,
+            EpochClock wallClock,
             VirtualNetwork network,
             NodeObserver observer,
             ReplicaTracer tracer,
@@ -87,6 +95,7 @@ public final class SimNode {
                 snapshots,
                 new SimStores(settings.mappedStores(), globalClock),
                 clock,
+                wallClock,
                 network,
                 observer,
                 tracer);
@@ -109,7 +118,7 @@ public final class SimNode {
         }
         try {
             incarnation++;
-            process = new NodeProcess(environment, storageId(), incarnation, random);
+            process = new NodeProcess(environment, storageId(), incarnation, self(), random);
             state = State.UP;
             pausedUntilNs = 0;
             return null;
@@ -222,7 +231,31 @@ public final class SimNode {
         disk.wipe();
         snapshots.forEach(SimSnapshotStore::clear);
         wipes++;
+        moves = 0;
         incarnation = 0;
+    }
+
+    /** Gives a running member another port for its next start, and returns whether it knows enough of its cluster for that. */
+    public boolean tryMoveEndpoint() {
+        if (!isUp() || cluster().clusterUid() == 0 || !cluster().nodes().contains(nodeId)) {
+            return false;
+        }
+        port++;
+        moves = Math.max(moves, cluster().registry().movesOf(nodeId)) + 1;
+        return true;
+    }
+
+    /** Returns whether a cluster's registry has followed the moves of this node, if it is still a member. */
+    public boolean isRegisteredIn(ClusterState cluster) {
+        return moves == 0
+                || !cluster.nodes().contains(nodeId)
+                || self().endpoint().equals(cluster.registry().nodes().get(nodeId));
+    }
+
+    private EndpointAnnouncer.Self self() {
+        return new EndpointAnnouncer.Self(nodeId, NodeSettings.endpoint(nodeId, port), moves, endpoint -> {
+            throw new IllegalStateException("node " + nodeId + " has no copy, but was superseded by " + endpoint);
+        });
     }
 
     /** Quarantines the replicas of all data groups. The node must be running. */

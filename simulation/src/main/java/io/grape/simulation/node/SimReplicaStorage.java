@@ -53,7 +53,7 @@ final class SimReplicaStorage implements ReplicaStorage {
                 new ReplyPublisher(registry, groupId, owner::tableEpoch),
                 environment.observer(),
                 environment.settings().defect(),
-                environment.network().chunkLoss());
+                environment.network());
         StateMachine state = newState.apply(environment.stores(), applier);
         applier.state(state);
         SimSnapshotStore snapshots = environment.snapshots().get(groupId);

@@ -1,6 +1,9 @@
 package io.grape.simulation.node;
 
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.NodeEndpointDecoder;
 import io.grape.raft.pipeline.PeerSender;
+import io.grape.server.EndpointAnnouncer;
 import io.grape.simulation.world.VirtualNetwork;
 import io.grape.transport.ClientEgress;
 import io.grape.transport.MessageHandler;
@@ -30,6 +33,8 @@ public final class SimStreams implements NodeStreams, PeerSender {
     private final int nodeId;
     private final ArrayDeque<Packet> raft = new ArrayDeque<>();
     private final ArrayDeque<Packet> ingress = new ArrayDeque<>();
+    private final ArrayDeque<Packet> endpoints = new ArrayDeque<>();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private int sender;
 
     SimStreams(VirtualNetwork network, int nodeId) {
@@ -38,7 +43,14 @@ public final class SimStreams implements NodeStreams, PeerSender {
     }
 
     void onPacket(int from, int channel, byte[] bytes) {
-        (channel == RAFT ? raft : ingress).add(new Packet(from, new UnsafeBuffer(bytes)));
+        Packet packet = new Packet(from, new UnsafeBuffer(bytes));
+        if (channel != RAFT) {
+            ingress.add(packet);
+        } else if (header.wrap(packet.bytes(), 0).templateId() == NodeEndpointDecoder.TEMPLATE_ID) {
+            endpoints.add(packet);
+        } else {
+            raft.add(packet);
+        }
     }
 
     @Override
@@ -55,6 +67,18 @@ public final class SimStreams implements NodeStreams, PeerSender {
     @Override
     public int pollRaft(MessageHandler handler, int limit) {
         return poll(raft, handler, limit);
+    }
+
+    /** Sends a message to the node at an endpoint. */
+    void sendTo(String endpoint, DirectBuffer message, int length) {
+        send(NodeSettings.nodeAt(endpoint), message, 0, length);
+    }
+
+    /** Delivers the messages about endpoints, which a real node receives on its bulk stream. */
+    void pollEndpoints(EndpointAnnouncer announcer) {
+        while (!endpoints.isEmpty()) {
+            announcer.onMessage(endpoints.removeFirst().bytes(), 0);
+        }
     }
 
     @Override

@@ -14,20 +14,15 @@ import io.grape.model.PointId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
 import io.grape.model.query.Hit;
-import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Sharding;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageCodec;
-import io.grape.model.stage.StageResult;
-import io.grape.model.stage.StageResultCodec;
 import io.grape.model.strict.SourceRequest;
 import io.grape.shards.ShardHash;
-import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,22 +34,12 @@ public final class AtomicWorkload {
     private static final int KEYED_COLLECTION_ID = COLLECTION_ID | ShardHash.BY_KEY_FLAG;
     private static final long MAX_THINK_TIME_NS = 60_000_000;
 
-    private record Pending<T>(CompletableFuture<T> result, Consumer<T> onSuccess, Consumer<Throwable> onFailure) {
-        void finish() {
-            if (result.isCompletedExceptionally()) {
-                onFailure.accept(result.exceptionNow());
-            } else {
-                onSuccess.accept(result.resultNow());
-            }
-        }
-    }
-
     private final RequestRouter router;
     private final CollectionInfo collection;
     private final CollectionBinding binding;
     private final List<AtomicHistory> histories;
     private final SplittableRandom random;
-    private @Nullable Pending<?> pending;
+    private @Nullable PendingCall<?> pending;
     private boolean hasCollection;
     private int finalReads;
     private long nextRequestNs;
@@ -87,14 +72,18 @@ public final class AtomicWorkload {
         return ShardHash.shardOf(hash, Integer.numberOfTrailingZeros(shardCount));
     }
 
+    /** Returns whether the collection exists, after which others can be created without taking its id. */
+    boolean hasCollection() {
+        return hasCollection || histories.stream().anyMatch(AtomicHistory::isInitialized);
+    }
+
     boolean isBusy() {
         return pending != null;
     }
 
-    /** Records the outcome of a finished request. A callback of its future would swallow any violation. */
+    /** Records the outcome of a finished request. */
     void poll() {
-        if (pending != null && pending.result().isDone()) {
-            pending.finish();
+        if (pending != null && pending.tryFinish()) {
             pending = null;
         }
     }
@@ -109,12 +98,12 @@ public final class AtomicWorkload {
         AtomicHistory history = histories.get(random.nextInt(histories.size()));
         if (!hasCollection && !history.isInitialized()) {
             ClientRequest create = router.request().createCollection(collection.name(), collection.schema(), false);
-            pending = new Pending<>(router.call(create, ReplyDecoder::write), _ -> hasCollection = true, _ -> {});
+            pending = new PendingCall<>(router.call(create, ReplyDecoder::write), _ -> hasCollection = true, _ -> {});
         } else if (history.isInitialized() && random.nextInt(5) < 2) {
             read(history, random.nextInt(4) > 0, () -> {});
         } else {
             AtomicHistory.Write write = history.beginWrite(random);
-            pending = new Pending<>(
+            pending = new PendingCall<>(
                     binding.update(router, write.operations(), SourceRequest.NONE),
                     _ -> write.onApplied().run(),
                     failure -> write.onFailure((UpdateException) failure));
@@ -142,17 +131,6 @@ public final class AtomicWorkload {
             request.toShards(shards);
         }
         Consumer<List<Hit>> check = history.beginRead(isLinearizable);
-        pending = new Pending<>(
-                router.call(request, ReplyDecoder::bodies),
-                bodies -> {
-                    bodies.values().forEach(body -> check.accept(hitsOf(body)));
-                    onVerified.run();
-                },
-                _ -> {});
-    }
-
-    private static List<Hit> hitsOf(ByteBuffer body) {
-        var points = (StageResult.Points) StageResultCodec.decode(body, 1).getFirst();
-        return points.hits().stream().map(hit -> hit.toHit(VectorSelector.NONE)).toList();
+        pending = PendingCall.query(router, request, check.andThen(_ -> onVerified.run()), _ -> {});
     }
 }

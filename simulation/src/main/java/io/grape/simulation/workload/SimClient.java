@@ -29,7 +29,7 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
  * A simulated client. Drives the production client core with a few concurrent random requests on a small set of
- * points, and records them in the history. A {@link DocumentWorkload} and an {@link AtomicWorkload} share its sessions.
+ * points, and records them in the history. The other workloads of this package share its sessions.
  */
 public final class SimClient {
     /** Number of points shared by all clients, kept small to cause contention. */
@@ -75,6 +75,8 @@ public final class SimClient {
     private final ClientCore core;
     private final DocumentWorkload documentWorkload;
     private final AtomicWorkload atomicWorkload;
+    private final CatalogWorkload catalogWorkload;
+    private final ExpiryWorkload expiryWorkload;
     private final RequestWriter writer = new RequestWriter();
     /** The last version read for each point, used as the expected version of conditional writes. */
     private final long[] versions = new long[KEYS + 1];
@@ -110,6 +112,7 @@ public final class SimClient {
             HistoryRecorder history,
             Documents documents,
             List<AtomicHistory> atomicHistories,
+            RetainedPoints retainedPoints,
             WorkloadListener listener,
             SplittableRandom random) {
         this.clientId = address;
@@ -134,6 +137,8 @@ public final class SimClient {
                 random.nextLong());
         this.documentWorkload = new DocumentWorkload(core, TIMEOUT_NS, documents, random.split());
         this.atomicWorkload = new AtomicWorkload(core, TIMEOUT_NS, atomicHistories, random.split());
+        this.catalogWorkload = new CatalogWorkload(core, TIMEOUT_NS, retainedPoints, random.split());
+        this.expiryWorkload = new ExpiryWorkload(core, TIMEOUT_NS, retainedPoints, random.split());
     }
 
     /** Returns the shards that contain the workload's points. */
@@ -160,6 +165,8 @@ public final class SimClient {
         core.doWork();
         documentWorkload.poll();
         atomicWorkload.poll();
+        catalogWorkload.poll();
+        expiryWorkload.poll();
         if (!isLoaded() && inFlight < MAX_IN_FLIGHT && globalClock.nanoTime() >= nextLoadNs) {
             sendLoadRequest();
         }
@@ -167,6 +174,10 @@ public final class SimClient {
             documentWorkload.sendIfDue(table());
             if (documentWorkload.hasCollection()) {
                 atomicWorkload.sendIfDue();
+            }
+            if (atomicWorkload.hasCollection()) {
+                catalogWorkload.sendIfDue();
+                expiryWorkload.sendIfDue();
             }
         }
         if (isWorkloadStopped && goal != Goal.NONE && !isGoalMet && inFlight == 0) {
@@ -427,7 +438,11 @@ public final class SimClient {
 
     /** Returns the number of requests in flight. */
     public int inFlight() {
-        return inFlight + (documentWorkload.isBusy() ? 1 : 0) + (atomicWorkload.isBusy() ? 1 : 0);
+        return inFlight
+                + (documentWorkload.isBusy() ? 1 : 0)
+                + (atomicWorkload.isBusy() ? 1 : 0)
+                + (catalogWorkload.isBusy() ? 1 : 0)
+                + (expiryWorkload.isBusy() ? 1 : 0);
     }
 
     /** Records the version that a read returned for a point. */
@@ -463,7 +478,9 @@ public final class SimClient {
 
     /** Reads and checks all documents at the end of a run, and returns whether that has succeeded. Call repeatedly. */
     public boolean tryReadDocuments() {
-        return documentWorkload.tryFinalRead(table()) && atomicWorkload.tryFinalRead();
+        return documentWorkload.tryFinalRead(table())
+                && atomicWorkload.tryFinalRead()
+                && catalogWorkload.tryFinalRead();
     }
 
     private void sendGoalRequest() {

@@ -69,6 +69,7 @@ public final class VirtualNetwork {
     private final SplittableRandom random;
     private final PriorityQueue<Packet> inTransit = new PriorityQueue<>();
     private final Long2ObjectHashMap<Link> links = new Long2ObjectHashMap<>();
+    private final CatalogLoss catalogLoss = new CatalogLoss();
     private final ChunkLoss chunkLoss = new ChunkLoss();
     private LinkQuality quality = LinkQuality.HEALTHY;
     private IcmpMode icmpMode = IcmpMode.NEVER;
@@ -157,6 +158,11 @@ public final class VirtualNetwork {
     /** Returns the loss model for migration chunks, which is independent of link quality. */
     public ChunkLoss chunkLoss() {
         return chunkLoss;
+    }
+
+    /** Returns the selection of the catalog entries that data groups discard. */
+    public CatalogLoss catalogLoss() {
+        return catalogLoss;
     }
 
     /** Restores all links and resets their quality to {@link LinkQuality#HEALTHY}. */

@@ -8,6 +8,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.simulation.linearizability.history.HistoryRecorder;
 import io.grape.simulation.world.VirtualClock;
 import io.grape.simulation.world.VirtualNetwork;
+import io.grape.simulation.world.WallClocks;
 import java.util.SplittableRandom;
 import java.util.function.LongUnaryOperator;
 import org.agrona.ExpandableArrayBuffer;
@@ -47,6 +48,7 @@ class PendingOperationTest {
                 history,
                 new Documents(4),
                 AtomicWorkload.histories(1, 4),
+                new RetainedPoints(new WallClocks(clock, 3, random), 4),
                 new NoOpListener(),
                 random);
         return new PendingOperation(client, history, clock, PendingOperation.Kind.READ, keys, operationIds);

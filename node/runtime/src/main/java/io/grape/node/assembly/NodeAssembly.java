@@ -1,7 +1,11 @@
 package io.grape.node.assembly;
 
+import io.grape.cluster.AutomaticIndexAgent;
+import io.grape.cluster.DroppedCollectionReaper;
+import io.grape.cluster.ExpiryAgent;
 import io.grape.cluster.Proposer;
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.ClusterUidProposer;
 import io.grape.cluster.metadata.MetadataMembershipReconciler;
 import io.grape.cluster.monitor.LinkMonitor;
 import io.grape.cluster.monitor.MonitorComponents;
@@ -28,6 +32,7 @@ import io.grape.raft.pipeline.PipelinePorts;
 import io.grape.raft.pipeline.ReadyReads;
 import io.grape.raft.pipeline.StallDetector;
 import io.grape.server.ClusterNodes;
+import io.grape.server.EndpointAnnouncer;
 import io.grape.server.RequestReplies;
 import io.grape.server.ingress.ChangeReader;
 import io.grape.server.ingress.InboundAgent;
@@ -38,8 +43,7 @@ import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
 import io.grape.shards.health.Problem;
-import io.grape.store.capacity.ClientPressure;
-import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.capacity.NodeResources;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.query.QueryContext;
@@ -50,21 +54,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.CompositeAgent;
-import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Connects recovered replicas to ingress, consensus, queries, monitoring and placement. It starts no threads, opens
- * nothing and draws no random numbers, so that the simulator can run it. Not thread-safe.
+ * nothing and draws no random numbers, so that the simulator can run it. Every agent that proposes log entries is
+ * created here. Not thread-safe.
  */
 public final class NodeAssembly {
     /**
@@ -72,46 +78,56 @@ public final class NodeAssembly {
      *
      * @param streams the inbound streams, and the reply streams to clients
      * @param peers sends messages to other nodes, from any pipeline thread
+     * @param endpoints the node's endpoint, and the means to announce it
      * @param sessionPolicy creates session ids and authenticates clients
      * @param durablePosition returns, by pipeline, the journal position up to which writes count as durable
      * @param journalFull supplies the error message for a journal that has no disk space
      * @param latency latency of client requests
-     * @param pressure receives that latency, and slows migrations
      * @param threads returns the started threads of a role
      * @param admission validates updates for the ingress thread, one at a time
-     * @param disk the free space of the node
-     * @param wallClock the time that entries record
+     * @param candidateUid a positive random number, which becomes the UID of a cluster that has none
+     * @param resources the clocks, and the state of the machine
      */
     public record Ports(
             NodeStreams streams,
             PeerSender peers,
+            EndpointAnnouncer.Setup endpoints,
             SessionPolicy sessionPolicy,
             IntFunction<LongSupplier> durablePosition,
             Supplier<String> journalFull,
             RequestLatency latency,
-            ClientPressure pressure,
             Function<String, List<Thread>> threads,
             Executor admission,
-            DiskSpaceMonitor disk,
-            EpochClock wallClock) {}
+            long candidateUid,
+            NodeResources resources) {}
 
     /**
-     * The connected components. All agents except that of {@code monitoring} must run on the ingress thread.
+     * The connected components. A real node and the simulator both run every agent here.
      *
      * @param sessions the client sessions, which {@code ingress} maintains
-     * @param ingress dispatches inbound messages and drives migrations
-     * @param health quarantines replicas that differ from the majority
-     * @param queries collects the reads that the pipelines release and schedules them
-     * @param monitoring computes digests and shard loads
+     * @param ingress dispatches inbound messages and drives migrations, on the ingress thread
+     * @param endpoints follows members that move, on the ingress thread
+     * @param queries collects the reads that the pipelines release and schedules them, on the ingress thread
+     * @param onIngressThread the other agents of that thread
+     * @param onMonitorThread the agents that scan stores
+     * @param isScanning tells the monitor thread whether those agents have more work
+     * @param indexReports exchanges automatic indexes, on any thread
+     * @param monitoring the digests and shard loads
      * @param links detects broken links; {@code ingress} runs it
+     * @param isUndecided tests whether a group's replicas differ without a majority
      */
     public record Agents(
             SessionManager sessions,
             InboundAgent ingress,
-            ReplicaHealthMonitor health,
+            EndpointAnnouncer endpoints,
             Agent queries,
+            List<Agent> onIngressThread,
+            List<Agent> onMonitorThread,
+            BooleanSupplier isScanning,
+            Agent indexReports,
             MonitorComponents monitoring,
-            LinkMonitor links) {}
+            LinkMonitor links,
+            IntPredicate isUndecided) {}
 
     private final LocalReplicas replicas;
     private final AssemblySettings settings;
@@ -196,16 +212,63 @@ public final class NodeAssembly {
                 settings.nodeId(),
                 ports.sessionPolicy());
         var sources = new MonitorComponents.Sources(
-                groups, replicas.cluster(), this::leaderChanges, ports.latency(), ports.pressure(), ports.threads());
+                groups,
+                replicas.cluster(),
+                this::leaderChanges,
+                ports.latency(),
+                ports.resources().pressure(),
+                ports.threads());
         int heartbeatMs = (int) TimeUnit.NANOSECONDS.toMillis(settings.timing().heartbeatIntervalNs());
         var monitoring = MonitorComponents.of(settings.nodeId(), heartbeatMs, settings.balance(), sources, clock);
         monitoring.monitor().peers().observe(metadata);
         Agent queryAgents = connectPipelines(
                 ports,
                 new SettledStats(monitoring.monitor(), monitoring.monitor().rebalance()));
+        var links = new LinkMonitor(
+                settings.nodeId(),
+                nodes::members,
+                ports.peers(),
+                this::avoidBrokenLinks,
+                settings.timing().electionTimeoutNs(),
+                clock.nanoTime());
+        InboundAgent ingress = newIngress(ports, sessions, monitoring, links);
+        var health = new ReplicaHealthMonitor(groups, HostedGroup::digests, ports.peers(), this::resign, clock);
+        ingress.setHealthReportHandler(health::onReport);
+        var indexReports = new AutomaticIndexAgent(groups, ports.peers(), clock);
+        ingress.setIndexReportHandler(indexReports::onReport);
+        Proposer local = Proposer.into(rings);
+        var endpoints = new EndpointAnnouncer(
+                ports.endpoints(),
+                ports.peers(),
+                nodes,
+                groups.metadata(),
+                local,
+                monitoring.monitor().peers()::suspected,
+                clock);
+        var uid = new ClusterUidProposer(groups.metadata(), replicas.cluster(), ports.candidateUid(), local, clock);
+        var expiry =
+                new ExpiryAgent(groups::dataGroups, clock, ports.resources().wallClock());
+        var reaper = new DroppedCollectionReaper(
+                groups, settings.limits(), metadataProposer(ports.peers()), ports.resources());
+        return new Agents(
+                sessions,
+                ingress,
+                endpoints,
+                queryAgents,
+                List.of(health, uid, expiry.proposingAgent(local)),
+                List.of(monitoring.agent(), expiry, reaper),
+                () -> monitoring.agent().isScanning() || expiry.isBusy(),
+                indexReports,
+                monitoring,
+                links,
+                health::isUndecided);
+    }
+
+    private InboundAgent newIngress(
+            Ports ports, SessionManager sessions, MonitorComponents monitoring, LinkMonitor links) {
         var admin = new PlacementRequestHandler(
                 groups.metadata(),
-                metadata,
+                replicas.get(HostedGroups.METADATA).raft(),
                 replicas.cluster(),
                 Proposer.into(rings),
                 settings.placement(),
@@ -223,21 +286,9 @@ public final class NodeAssembly {
                 settings.limits().inFlightBytes(),
                 settings.clientExpiryMs(),
                 ports.admission(),
-                ports.pressure(),
-                ports.disk(),
-                ports.wallClock());
-        var links = new LinkMonitor(
-                settings.nodeId(),
-                nodes::members,
-                ports.peers(),
-                this::avoidBrokenLinks,
-                settings.timing().electionTimeoutNs(),
-                clock.nanoTime());
-        InboundAgent ingress = new Ingress(ports.streams(), rings, sessions, newReplies(), groups, clock, context)
+                ports.resources());
+        return new Ingress(ports.streams(), rings, sessions, newReplies(), groups, context)
                 .createAgent(monitoring.monitor(), links, admin, settings.migrationLimits(), ports.peers());
-        var health = new ReplicaHealthMonitor(groups, HostedGroup::digests, ports.peers(), this::resign, clock);
-        ingress.setHealthReportHandler(health::onReport);
-        return new Agents(sessions, ingress, health, queryAgents, monitoring, links);
     }
 
     /** Creates a worker that executes the reads in {@link #queries}, and adds the supplied problems to status replies. */
@@ -249,7 +300,7 @@ public final class NodeAssembly {
     }
 
     /** Returns a thread-safe proposer to the metadata group, whichever node leads it. Commands can be lost. */
-    public Proposer metadataProposer(PeerSender peers) {
+    private Proposer metadataProposer(PeerSender peers) {
         return onIngressThread(
                 new MetadataProposer(replicas.get(HostedGroups.METADATA).raft(), Proposer.into(rings), peers));
     }

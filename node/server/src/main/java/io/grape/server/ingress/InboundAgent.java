@@ -93,7 +93,6 @@ public final class InboundAgent implements Agent {
             ClusterMonitor monitors,
             LinkMonitor links,
             MigrationFrameHandler migrations,
-            NanoClock clock,
             IngressContext context) {
         this.transport = transport;
         this.rings = rings;
@@ -104,7 +103,7 @@ public final class InboundAgent implements Agent {
         this.links = links;
         this.migrations = migrations;
         this.loads = monitors.loads();
-        this.clock = clock;
+        this.clock = context.resources().clock();
         this.maxMessageLength = context.limits().maxMessageLength();
     }
 

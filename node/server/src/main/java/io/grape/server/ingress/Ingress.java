@@ -23,7 +23,6 @@ import io.grape.store.state.StateLimits;
 import io.grape.transport.NodeStreams;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.concurrent.NanoClock;
 
 /**
  * Builds an {@link InboundAgent} from its dependencies.
@@ -33,7 +32,6 @@ import org.agrona.concurrent.NanoClock;
  * @param sessions client sessions
  * @param replies publisher owned by the ingress thread
  * @param groups the groups hosted on this node
- * @param clock monotonic clock
  * @param context limits and services for request handling
  */
 public record Ingress(
@@ -42,7 +40,6 @@ public record Ingress(
         SessionManager sessions,
         ReplyPublisher replies,
         HostedGroups groups,
-        NanoClock clock,
         IngressContext context) {
     /** The session id of internal proposals, which need no response. */
     static final long NO_SESSION = -1;
@@ -64,7 +61,7 @@ public record Ingress(
             PeerSender network) {
         Proposer proposals = Proposer.into(rings);
         List<PeriodicTask> tasks = new ArrayList<>();
-        long originNs = clock.nanoTime();
+        long originNs = context.resources().clock().nanoTime();
         ClusterState cluster = context.cluster();
         tasks.add(monitors.peers()::doWork);
         tasks.add(links);
@@ -86,16 +83,7 @@ public record Ingress(
         var adminHandlers = new RequestDispatcher.AdminHandlers(migrations::request, rebalance, admin);
         RequestDispatcher dispatcher = new RequestDispatcher(sessions, replies, rings, groups, context, adminHandlers);
         return new InboundAgent(
-                transport,
-                rings,
-                dispatcher,
-                sessions,
-                tasks,
-                monitors,
-                links,
-                migrations::onPeerFrame,
-                clock,
-                context);
+                transport, rings, dispatcher, sessions, tasks, monitors, links, migrations::onPeerFrame, context);
     }
 
     private PeriodicTask newGroupTask(HostedGroup group, Proposer proposals, long originNs, long checkIntervalNs) {

@@ -108,17 +108,19 @@ final class RequestDispatcher {
         var limits = new WriteLimits(
                 context.limits(),
                 context.maxInFlightBytes(),
-                context.disk(),
                 Runtime.getRuntime().maxMemory(),
-                context.wallClock());
+                context.resources());
         this.writes = new WriteAdmission(groups, limits, replies::principal, (_, group) -> checkAccess(group));
         var scans = new ScanQueue(
-                context.admission(), new ScanHost(context.pressure()), replies, limits.heapBytes() / SCAN_HEAP_DIVISOR);
+                context.admission(),
+                new ScanHost(context.resources().pressure()),
+                replies,
+                limits.heapBytes() / SCAN_HEAP_DIVISOR);
         this.admission = new AdmissionQueue(context.admission(), this::checkUpdate, scans, replies);
         this.inlineHandlers = InlineHandlers.create(
                 (_, group) -> offerRead(group, ReadConsistency.LOCAL, 0),
                 new PinHandler(this::offerProposal, () -> requestNs),
-                new RecordBackupHandler(this::offerProposal, context.wallClock()),
+                new RecordBackupHandler(this::offerProposal, context.resources().wallClock()),
                 adminHandlers,
                 groups.router(),
                 replies);

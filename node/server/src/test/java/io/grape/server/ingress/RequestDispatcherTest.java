@@ -37,8 +37,7 @@ import io.grape.server.session.SessionPolicy;
 import io.grape.server.session.SessionRegistry;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.InitialShardTable;
-import io.grape.store.capacity.ClientPressure;
-import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.capacity.NodeResources;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
@@ -114,9 +113,7 @@ class RequestDispatcherTest {
                     1 << 20,
                     600_000,
                     Runnable::run,
-                    new ClientPressure(),
-                    DiskSpaceMonitor.UNLIMITED,
-                    () -> 0),
+                    NodeResources.unlimited(() -> 0, () -> 0)),
             NO_ADMIN);
 
     /** A transport with one client that accepts every message. */

@@ -50,7 +50,7 @@ public final class StorageAdmission {
                         request.hasShardKey() ? write.points().keyedId(0).toBytes().length : 0);
             case IMPORT_ROWS -> checkRows(write, limits, importedRowBytes(request), 0);
             case UPDATE -> allowUpdate(write, limits);
-            case CREATE_COLLECTION -> checkNewStore(request, limits.disk());
+            case CREATE_COLLECTION -> checkNewStore(request, limits.resources().disk());
             default -> ErrorCode.OK;
         };
     }

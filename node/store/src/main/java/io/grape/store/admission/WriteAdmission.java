@@ -223,12 +223,12 @@ public final class WriteAdmission {
         if (write.operation() == Operation.DROP_COLLECTION) {
             new DropCollectionEncoder()
                     .wrap(write.request().detach(), MessageHeaderEncoder.ENCODED_LENGTH)
-                    .droppedAtMs(limits.wallClock().time())
+                    .droppedAtMs(limits.resources().wallClock().time())
                     .retentionMs(limits.node().dropRetentionMs());
         } else if (write.operation() == Operation.PUBLISH_COLLECTION) {
             new PublishCollectionEncoder()
                     .wrap(write.request().detach(), MessageHeaderEncoder.ENCODED_LENGTH)
-                    .droppedAtMs(limits.wallClock().time())
+                    .droppedAtMs(limits.resources().wallClock().time())
                     .retentionMs(limits.node().dropRetentionMs());
         }
         return ErrorCode.OK;

@@ -6,7 +6,7 @@ import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.Statuses;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.InitialShardTable;
-import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.capacity.NodeResources;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
@@ -33,7 +33,7 @@ public record TestAdmission(long maxInFlightBytes) {
                 List.of(leader(HostedGroups.METADATA, group.state()), group),
                 new ShardRouter(InitialShardTable.of(1, 1, List.of(0))));
         var limits = new WriteLimits(
-                NodeLimits.defaults(), maxInFlightBytes, DiskSpaceMonitor.UNLIMITED, 256 << 20, () -> 0);
+                NodeLimits.defaults(), maxInFlightBytes, 256 << 20, NodeResources.unlimited(() -> 0, () -> 0));
         return new WriteAdmission(groups, limits, _ -> null, (_, _) -> ErrorCode.OK);
     }
 

@@ -1,0 +1,48 @@
+package io.grape.simulation.world;
+
+import java.time.Instant;
+import java.util.SplittableRandom;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+
+/** The wall clocks of all machines. Each has its own offset from the true time, and can step in either direction. */
+public final class WallClocks {
+    private static final long START_MS = Instant.parse("2030-01-01T00:00:00Z").toEpochMilli();
+    private static final long MS = 1_000_000;
+    private static final int MAX_INITIAL_OFFSET_MS = 50;
+
+    private final NanoClock globalClock;
+    private final long[] offsetsMs;
+    private long latestReadingMs;
+
+    /** Creates clocks that differ slightly, as synchronized ones do. */
+    public WallClocks(NanoClock globalClock, int nodes, SplittableRandom random) {
+        this.globalClock = globalClock;
+        this.offsetsMs = random.longs(nodes, -MAX_INITIAL_OFFSET_MS, MAX_INITIAL_OFFSET_MS)
+                .toArray();
+    }
+
+    /** Returns the true time since the epoch, which the clients use. */
+    public long trueTimeMs() {
+        return START_MS + globalClock.nanoTime() / MS;
+    }
+
+    /** Returns the clock of a node. */
+    public EpochClock of(int nodeId) {
+        return () -> {
+            long timeMs = trueTimeMs() + offsetsMs[nodeId];
+            latestReadingMs = Math.max(latestReadingMs, timeMs);
+            return timeMs;
+        };
+    }
+
+    /** Sets how far a node's clock is ahead of the true time. A negative offset puts it behind. */
+    public void setOffset(int nodeId, long offsetMs) {
+        offsetsMs[nodeId] = offsetMs;
+    }
+
+    /** Returns the latest time that any node has read. Nothing with a later deadline may have been deleted. */
+    public long latestReadingMs() {
+        return latestReadingMs;
+    }
+}

@@ -1,0 +1,52 @@
+package io.grape.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.simulation.check.Violation;
+import io.grape.simulation.node.Defect;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Verifies that drops and expiry delete only what they may, and that the workloads would notice if they did not. */
+@Tag("extended")
+class RetentionScenario {
+    private static final SimulationConfig MIGRATING =
+            SimulationConfig.of(3).withGroups(2).withMigrations(6, 4);
+
+    @Test
+    void undroppedAndRenewedPointsSurviveFaultsAndMigrations() {
+        List<RunResult> runs = LongStream.rangeClosed(1, 4)
+                .mapToObj(new Simulation(MIGRATING)::run)
+                .toList();
+
+        assertThat(runs).extracting(RunResult::violation).containsOnlyNulls();
+        RunStats total = runs.stream().map(RunResult::stats).reduce(RunStats.ZERO, RunStats::plus);
+        assertThat(total.committedMigrations()).as("committed migrations").isPositive();
+        assertThat(total.undroppedReads()).as("reads after an undrop").isPositive();
+        assertThat(total.removedCollections()).as("removed collections").isPositive();
+        assertThat(total.renewedReads()).as("reads of renewed points").isPositive();
+        assertThat(total.expiredPoints()).as("expired points").isPositive().isLessThan(total.renewedReads());
+    }
+
+    @ParameterizedTest(name = "{0} violates {1}")
+    @CsvSource({
+        "DROP_IGNORES_RETENTION, DROP_IS_RETAINED",
+        "DROP_LOSES_POINT, UNDROP_RETURNS_WRITES",
+        "EXPIRY_IGNORES_RENEWAL, RENEWED_POINT_SURVIVES"
+    })
+    void defectIsDetected(Defect defect, Violation.Invariant invariant) {
+        Simulation simulation = new Simulation(SimulationConfig.of(3).with(defect));
+
+        assertThat(LongStream.rangeClosed(1, 30)
+                        .mapToObj(seed -> simulation.run(seed).violation())
+                        .filter(Objects::nonNull)
+                        .map(Violation::invariant)
+                        .findFirst())
+                .contains(invariant);
+    }
+}
