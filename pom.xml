@@ -63,7 +63,7 @@
         <!-- libraries -->
         <aeron.version>1.51.0</aeron.version>
         <agrona.version>2.4.1</agrona.version>
-        <roaringbitmap.version>1.3.0</roaringbitmap.version>
+        <roaringbitmap.version>1.8.0</roaringbitmap.version>
         <sbe.version>1.38.1</sbe.version>
         <disruptor.version>4.0.0</disruptor.version>
         <chronicle-map.version>2026.1</chronicle-map.version>
@@ -90,6 +90,7 @@
         <postgresql.version>42.7.15</postgresql.version>
         <fastcsv.version>4.1.0</fastcsv.version>
         <hardwood.version>1.1.0.Beta3</hardwood.version>
+        <parquet.version>1.18.2</parquet.version>
         <zstd.version>1.5.7-28</zstd.version>
         <brotli.version>1.23.0</brotli.version>
         <snappy.version>1.1.10.8</snappy.version>
@@ -206,6 +207,13 @@
             </dependency>
             <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv.version}</version></dependency>
             <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId><version>${hardwood.version}</version></dependency>
+            <dependency>
+                <groupId>org.apache.parquet</groupId>
+                <artifactId>parquet-format-structures</artifactId>
+                <version>${parquet.version}</version>
+                <!-- Annotations only. -->
+                <exclusions><exclusion><groupId>javax.annotation</groupId><artifactId>javax.annotation-api</artifactId></exclusion></exclusions>
+            </dependency>
             <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
             <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
             <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>

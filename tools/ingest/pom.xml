@@ -23,6 +23,7 @@
         <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
         <dependency><groupId>io.jhdf</groupId><artifactId>jhdf</artifactId></dependency>
         <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId></dependency>
+        <dependency><groupId>org.apache.parquet</groupId><artifactId>parquet-format-structures</artifactId></dependency>
         <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
         <!-- The sources of grape migrate. -->
         <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId></dependency>

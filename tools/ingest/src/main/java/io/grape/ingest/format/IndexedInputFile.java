@@ -1,18 +1,8 @@
 package io.grape.ingest.format;
 
 import dev.hardwood.InputFile;
-import dev.hardwood.internal.metadata.PageHeader;
-import dev.hardwood.internal.thrift.FileMetaDataWriter;
-import dev.hardwood.internal.thrift.OffsetIndexWriter;
-import dev.hardwood.internal.thrift.PageHeaderReader;
-import dev.hardwood.internal.thrift.ThriftCompactReader;
-import dev.hardwood.internal.thrift.ThriftCompactWriter;
-import dev.hardwood.metadata.ColumnChunk;
-import dev.hardwood.metadata.FileMetaData;
-import dev.hardwood.metadata.OffsetIndex;
-import dev.hardwood.metadata.PageLocation;
 import dev.hardwood.metadata.ParsedFooter;
-import dev.hardwood.metadata.RowGroup;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,15 +10,25 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.parquet.format.ColumnChunk;
+import org.apache.parquet.format.ColumnMetaData;
+import org.apache.parquet.format.FileMetaData;
+import org.apache.parquet.format.OffsetIndex;
+import org.apache.parquet.format.PageHeader;
+import org.apache.parquet.format.PageLocation;
+import org.apache.parquet.format.RowGroup;
+import org.apache.parquet.format.Util;
 
 /**
  * Presents a Parquet file as if it were followed by offset indexes and a footer that refers to them. Thread-safe.
  *
  * <p>Hardwood reads a column chunk above 2 GiB only through an offset index. By default, Arrow writes none, and puts a
- * million rows in one group. The library has no public API for page headers and footers.
+ * million rows in one group. Hardwood has no public API for page headers and footers, so this class uses Apache
+ * Parquet's own Thrift structures; see parquet.thrift in the format's specification.
  */
 final class IndexedInputFile implements InputFile {
     private static final int MAX_HEADER_BYTES = 64 << 10;
+    private static final byte[] MAGIC = "PAR1".getBytes(StandardCharsets.US_ASCII);
 
     private final InputFile file;
     private final byte[] suffix;
@@ -40,75 +40,82 @@ final class IndexedInputFile implements InputFile {
 
     /** Returns an equivalent file in which every column chunk above {@code maxChunkBytes} has an offset index. */
     static InputFile of(InputFile file, long maxChunkBytes) throws IOException {
-        FileMetaData original = ParsedFooter.readFrom(file).metaData();
-        ByteArrayOutputStream suffix = new ByteArrayOutputStream();
-        List<RowGroup> groups = new ArrayList<>();
-        for (RowGroup group : original.rowGroups()) {
-            List<ColumnChunk> chunks = new ArrayList<>();
-            for (ColumnChunk chunk : group.columns()) {
-                if (chunk.offsetIndexOffset() != null || chunk.metaData().totalCompressedSize() <= maxChunkBytes) {
-                    chunks.add(chunk);
-                } else {
-                    ThriftCompactWriter index = new ThriftCompactWriter();
-                    OffsetIndexWriter.write(index, new OffsetIndex(pages(file, chunk, group.numRows()), null));
-                    chunks.add(new ColumnChunk(
-                            chunk.metaData(),
-                            file.length() + suffix.size(),
-                            index.size(),
-                            null,
-                            null,
-                            chunk.filePath()));
-                    suffix.writeBytes(index.toByteArray());
-                }
-            }
-            groups.add(new RowGroup(chunks, group.totalByteSize(), group.numRows()));
-        }
-        if (suffix.size() == 0) {
+        // Hardwood reads the footer first, so that it reports any damage.
+        boolean needsIndex = ParsedFooter.readFrom(file).metaData().rowGroups().stream()
+                .flatMap(group -> group.columns().stream())
+                .anyMatch(chunk ->
+                        chunk.offsetIndexOffset() == null && chunk.metaData().totalCompressedSize() > maxChunkBytes);
+        if (!needsIndex) {
             return file;
         }
-        ThriftCompactWriter footer = new ThriftCompactWriter();
-        FileMetaDataWriter.write(
-                footer,
-                new FileMetaData(
-                        original.version(),
-                        original.schema(),
-                        original.numRows(),
-                        groups,
-                        original.keyValueMetadata(),
-                        original.createdBy(),
-                        original.columnOrders()));
-        suffix.writeBytes(footer.toByteArray());
+        FileMetaData footer = readFooter(file);
+        ByteArrayOutputStream suffix = new ByteArrayOutputStream();
+        for (RowGroup group : footer.getRow_groups()) {
+            for (ColumnChunk chunk : group.getColumns()) {
+                if (!chunk.isSetOffset_index_offset()
+                        && chunk.getMeta_data().getTotal_compressed_size() > maxChunkBytes) {
+                    int start = suffix.size();
+                    Util.writeOffsetIndex(
+                            new OffsetIndex(pages(file, chunk.getMeta_data(), group.getNum_rows())), suffix);
+                    chunk.setOffset_index_offset(file.length() + start).setOffset_index_length(suffix.size() - start);
+                }
+            }
+        }
+        int footerStart = suffix.size();
+        Util.writeFileMetaData(footer, suffix);
         suffix.writeBytes(ByteBuffer.allocate(Integer.BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
-                .putInt(footer.size())
+                .putInt(suffix.size() - footerStart)
                 .array());
-        suffix.writeBytes("PAR1".getBytes(StandardCharsets.US_ASCII));
+        suffix.writeBytes(MAGIC);
         return new IndexedInputFile(file, suffix.toByteArray());
     }
 
+    private static FileMetaData readFooter(InputFile file) throws IOException {
+        long end = file.length() - MAGIC.length - Integer.BYTES;
+        int length = file.readRange(end, Integer.BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .getInt();
+        return Util.readFileMetaData(streamOf(file.readRange(end - length, length)));
+    }
+
     /** Locates the data pages. The first rows of a list column are placeholders, which only a filter would use. */
-    private static List<PageLocation> pages(InputFile file, ColumnChunk chunk, long rows) throws IOException {
+    private static List<PageLocation> pages(InputFile file, ColumnMetaData chunk, long rows) throws IOException {
         List<PageLocation> pages = new ArrayList<>();
-        long end = chunk.chunkStartOffset() + chunk.metaData().totalCompressedSize();
+        // Some writers give an offset of 0 for a dictionary that does not exist.
+        long start =
+                chunk.getDictionary_page_offset() > 0 ? chunk.getDictionary_page_offset() : chunk.getData_page_offset();
+        long end = start + chunk.getTotal_compressed_size();
         long values = 0;
-        for (long offset = chunk.chunkStartOffset(); offset < end; ) {
-            var reader =
-                    new ThriftCompactReader(file.readRange(offset, (int) Math.min(MAX_HEADER_BYTES, end - offset)));
-            PageHeader header = PageHeaderReader.read(reader);
-            int length = Math.addExact(reader.getBytesRead(), header.compressedPageSize());
-            int pageValues = header.dataPageHeader() != null
-                    ? header.dataPageHeader().numValues()
-                    : header.dataPageHeaderV2() != null
-                            ? header.dataPageHeaderV2().numValues()
-                            : 0;
+        for (long offset = start; offset < end; ) {
+            int readBytes = (int) Math.min(MAX_HEADER_BYTES, end - offset);
+            ByteArrayInputStream input = streamOf(file.readRange(offset, readBytes));
+            PageHeader header = Util.readPageHeader(input);
+            int length = Math.addExact(readBytes - input.available(), header.getCompressed_page_size());
+            int pageValues = valueCount(header);
             if (pageValues > 0) {
-                pages.add(
-                        new PageLocation(offset, length, chunk.metaData().numValues() == rows ? values : pages.size()));
+                pages.add(new PageLocation(offset, length, chunk.getNum_values() == rows ? values : pages.size()));
             }
             values += pageValues;
             offset += length;
         }
         return pages;
+    }
+
+    /** Returns 0 for a page that is not a data page. */
+    private static int valueCount(PageHeader header) {
+        if (header.isSetData_page_header()) {
+            return header.getData_page_header().getNum_values();
+        }
+        return header.isSetData_page_header_v2()
+                ? header.getData_page_header_v2().getNum_values()
+                : 0;
+    }
+
+    private static ByteArrayInputStream streamOf(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.get(bytes);
+        return new ByteArrayInputStream(bytes);
     }
 
     @Override
