@@ -79,6 +79,7 @@ public final class ChaosRun {
     private final FaultSchedule schedule;
     private final RecoveryCheck recoveryCheck;
     private final BackupCheck backups;
+    private final PurgeCheck purges;
     private final AtomicCheck atomicWrites;
     private final TrafficCheck traffic = new TrafficCheck();
     private @Nullable PinnedReader pinnedReader;
@@ -150,6 +151,7 @@ public final class ChaosRun {
         this.schedule = new FaultSchedule(random, settings.faults(), cluster.hasNetwork());
         this.backups = new BackupCheck(
                 cluster.processes(), settings.directory().resolve("chaos-" + settings.seed(), "backups"));
+        this.purges = new PurgeCheck(cluster.processes());
         this.atomicWrites = new AtomicCheck(
                 cluster.processes(), createCollection("atomic", AtomicCheck.SCHEMA), shared.ledgerShards());
         this.recoveryCheck = new RecoveryCheck(cluster, collection, shared);
@@ -215,6 +217,7 @@ public final class ChaosRun {
             verifyLedger();
             atomicWrites.finish(random).ifPresent(violations::add);
             backups.finish().ifPresent(violations::add);
+            purges.finish().ifPresent(violations::add);
         }
         CheckReport report = checkLinearizability();
         NodeLogChecker logs = readLogs();
@@ -240,6 +243,7 @@ public final class ChaosRun {
                         "damage: " + nemesis.damage().summary(),
                         "atomic: " + atomicWrites.summary(),
                         "backups: " + backups.summary(),
+                        "purges: " + purges.summary(),
                         "outages: " + recoveryCheck.summary(),
                         "nodes (" + settings.threading() + (settings.hasTls() ? ", TLS): " : "): ") + logs.summary(),
                         "history: " + report.toString().lines().findFirst().orElse("")),
@@ -296,6 +300,7 @@ public final class ChaosRun {
         }
         PinnedReader reader = new PinnedReader(CLIENTS, cluster.processes(), COLLECTION, shared, clientRandom(CLIENTS));
         threads.start("chaos-backups", backups);
+        threads.start("chaos-purges", purges);
         pinnedReader = reader;
         threads.start("chaos-pinned-reader", reader);
         startGatewayClient("REST", CLIENTS + 1, node -> new RestApi(cluster.httpUrl(node), COLLECTION));
@@ -326,6 +331,7 @@ public final class ChaosRun {
         gatewayClients.values().forEach(GatewayClient::stop);
         atomicWrites.stop();
         backups.stop();
+        purges.stop();
         return threads.join();
     }
 
