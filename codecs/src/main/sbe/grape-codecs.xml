@@ -938,9 +938,10 @@
         <field name="groupId" id="4" type="int32" description="Raft group id"/>
         <field name="isQuarantined" id="5" type="BooleanType" description="Whether the replica has found corruption"/>
     </sbe:message>
-    <sbe:message name="HealthReport" id="450" description="Peer message: repeated while the sender observes health problems or has a key file">
+    <sbe:message name="HealthReport" id="450" description="Peer message: sent every second, and more often while the sender observes health problems">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
         <field name="keysDigest" id="3" type="int64" description="Digest of the keys in the sender's key file, or 0 if it has none"/>
+        <field name="jdk" id="4" type="int32" sinceVersion="7" description="Major version of the sender's JDK"/>
         <data name="problems" id="2" type="varDataEncoding" description="Replaces the sender's previous report; see ProblemCodec"/>
     </sbe:message>
     <sbe:message name="AutomaticIndexReport" id="451" description="Peer message: a leader's automatic payload indexes of a collection, or those that a follower's reads need">

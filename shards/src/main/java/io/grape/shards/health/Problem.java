@@ -71,6 +71,10 @@ public record Problem(Kind kind, int nodeId, int groupId, int collectionId, bool
         OTHER_CLUSTER,
         /** Two nodes have had different API keys for over a minute. */
         KEYS_DIFFER,
+        /** Two nodes run different major JDKs, whose Unicode tables can split text into different tokens. */
+        JDKS_DIFFER,
+        /** A replica has skipped a committed write that it could not decode or apply. */
+        ENTRY_SKIPPED,
         /** A later release reported a kind that this one does not know. */
         UNKNOWN;
 

@@ -87,7 +87,8 @@ public final class HealthMonitor implements Agent {
         this.progress = new ProgressCheck(
                 groups, sources.pipelines(), sources.admission(), sources.suspected(), links::brokenLinks);
         this.storage = new StorageCheck(groups, sources.disk(), sources.limits());
-        this.reports = new PeerReports(groups, peers, sources.keysDigest(), clock);
+        this.reports = new PeerReports(
+                groups, peers, sources.keysDigest(), Runtime.version().feature(), clock);
         this.clock = clock;
         this.runningTime = new PauseAwareClock(clock.nanoTime(), 4 * INTERVAL_NS);
     }
@@ -101,6 +102,7 @@ public final class HealthMonitor implements Agent {
         nextRunNs = runningNs + INTERVAL_NS;
         List<Problem> problems = new ArrayList<>(progress.run(runningNs));
         problems.addAll(storage.collections());
+        problems.addAll(skippedEntries());
         for (HostedGroup group : groups.dataGroups()) {
             if (isDiverged.test(group.groupId())) {
                 problems.add(Problem.of(
@@ -112,7 +114,7 @@ public final class HealthMonitor implements Agent {
             }
         }
         problems.addAll(foreignPeers.problems(groups.nodeId()));
-        problems.addAll(reports.keyProblems());
+        problems.addAll(reports.differences());
         sampled = problems;
 
         // A report of a brief state, such as a leadership transfer, would outlast it.
@@ -175,6 +177,22 @@ public final class HealthMonitor implements Agent {
                         group.status().leaderNodeId(),
                         group.status().isParticipating(),
                         group.state().quarantine().reason()));
+            }
+        }
+        return problems;
+    }
+
+    private List<Problem> skippedEntries() {
+        List<Problem> problems = new ArrayList<>();
+        for (HostedGroup group : groups.all()) {
+            String entry = group.state().skippedEntry();
+            if (entry != null) {
+                problems.add(Problem.ofReplica(
+                        Kind.ENTRY_SKIPPED,
+                        groups.nodeId(),
+                        group.groupId(),
+                        false,
+                        "has skipped the committed " + entry));
             }
         }
         return problems;

@@ -20,11 +20,11 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Exchanges problems with the other nodes, so that each can show the health of the whole cluster. A healthy cluster
- * sends only the digests of its key files. Thread-safe, except that only the health thread calls {@link #send}.
+ * sends only what the nodes compare: their JDKs and the digests of their key files. Thread-safe, except that only the health thread calls {@link #send}.
  */
 final class PeerReports {
     private static final long EXPIRY_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final long DIGEST_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long IDLE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** Allows for a new key file that reaches the nodes one by one. */
     private static final long KEYS_GRACE_NS = TimeUnit.MINUTES.toNanos(1);
@@ -32,6 +32,7 @@ final class PeerReports {
     private final HostedGroups groups;
     private final PeerSender peers;
     private final LongSupplier keysDigest;
+    private final int jdk;
     private final NanoClock clock;
     private final Map<Integer, Report> byNode = new ConcurrentHashMap<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
@@ -39,9 +40,10 @@ final class PeerReports {
     private long sentNs;
 
     /** @param keysMatchedNs when the peer last had the same keys as this node, or began to report */
-    private record Report(List<Problem> problems, long receivedNs, long keysMatchedNs) {}
+    private record Report(List<Problem> problems, int jdk, long receivedNs, long keysMatchedNs) {}
 
-    PeerReports(HostedGroups groups, PeerSender peers, LongSupplier keysDigest, NanoClock clock) {
+    PeerReports(HostedGroups groups, PeerSender peers, LongSupplier keysDigest, int jdk, NanoClock clock) {
+        this.jdk = jdk;
         this.groups = groups;
         this.peers = peers;
         this.clock = clock;
@@ -50,9 +52,8 @@ final class PeerReports {
     }
 
     void send(List<Problem> problems) {
-        long digest = keysDigest.getAsLong();
-        boolean isDigestDue = digest != 0 && clock.nanoTime() - sentNs >= DIGEST_INTERVAL_NS;
-        if (problems.isEmpty() && !hasReported && !isDigestDue) {
+
+        if (problems.isEmpty() && !hasReported && clock.nanoTime() - sentNs < IDLE_INTERVAL_NS) {
             return;
         }
         hasReported = !problems.isEmpty();
@@ -61,7 +62,8 @@ final class PeerReports {
         int length = new HealthReportEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .sourceNodeId(groups.nodeId())
-                .keysDigest(digest)
+                .keysDigest(keysDigest.getAsLong())
+                .jdk(jdk)
                 .putProblems(encoded, 0, encoded.length)
                 .limit();
         for (int nodeId : groups.members(HostedGroups.METADATA)) {
@@ -84,7 +86,9 @@ final class PeerReports {
                     && nowNs - previous.receivedNs() < KEYS_GRACE_NS) {
                 keysMatchedNs = previous.keysMatchedNs();
             }
-            byNode.put(report.sourceNodeId(), new Report(ProblemCodec.decode(encoded), nowNs, keysMatchedNs));
+            byNode.put(
+                    report.sourceNodeId(),
+                    new Report(ProblemCodec.decode(encoded), report.jdk(), nowNs, keysMatchedNs));
         }
     }
 
@@ -96,14 +100,24 @@ final class PeerReports {
                 .toList();
     }
 
-    /** Returns a problem for each peer whose keys have differed from this node's for too long. */
-    List<Problem> keyProblems() {
+    /** Returns a problem for each peer that has another JDK, or has had other keys for too long. */
+    List<Problem> differences() {
         long nowNs = clock.nanoTime();
         int self = groups.nodeId();
         List<Problem> problems = new ArrayList<>();
         byNode.forEach((peer, report) -> {
-            if (nowNs - report.receivedNs() < EXPIRY_NS
-                    && report.receivedNs() - report.keysMatchedNs() >= KEYS_GRACE_NS) {
+            if (nowNs - report.receivedNs() >= EXPIRY_NS) {
+                return;
+            }
+            // Release 0.4.0 does not report its JDK.
+            if (report.jdk() != jdk && report.jdk() != HealthReportDecoder.jdkNullValue()) {
+                String own = "node " + self + " runs JDK " + jdk;
+                String other = "node " + peer + " runs JDK " + report.jdk();
+                String message = (self < peer ? own + " and " + other : other + " and " + own)
+                        + ", so text conditions may select different points; run the same major JDK on every node";
+                problems.add(Problem.of(Problem.Kind.JDKS_DIFFER, self, HostedGroups.METADATA, false, message));
+            }
+            if (report.receivedNs() - report.keysMatchedNs() >= KEYS_GRACE_NS) {
                 String message = "the key files of nodes " + Math.min(self, peer) + " and " + Math.max(self, peer)
                         + " have differed for over a minute; copy the same security.keys-file to every node";
                 problems.add(Problem.of(Problem.Kind.KEYS_DIFFER, self, HostedGroups.METADATA, false, message));

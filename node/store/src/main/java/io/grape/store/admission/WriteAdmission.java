@@ -252,7 +252,7 @@ public final class WriteAdmission {
             return IntStream.range(0, points.count())
                     .anyMatch(i -> shards.throttled().contains(points.shard(i, shards)));
         }
-        // Imported rows are not decoded before the log, so they are assumed to reach every shard.
+        // The ids of imported rows are not read before the log, so they are assumed to reach every shard.
         return write.operation() != Operation.UPDATE
                 || shards.throttled().containsAny(Ownership.shardsOf(write.request()));
     }

@@ -29,7 +29,7 @@ final class DeleteHandler implements WriteHandler<DataStateMachine> {
     @Override
     @HotPath
     public void apply(RequestView request, long index, DataStateMachine state, WriteDeduplicator outcome) {
-        Collection collection = PlainPreconditions.findTarget(request, points.wrap(request), state, outcome);
+        Collection collection = PlainPreconditions.findTarget(request, points, state, outcome);
         if (collection == null || !PlainPreconditions.checkPoints(request, points, collection, outcome)) {
             return;
         }

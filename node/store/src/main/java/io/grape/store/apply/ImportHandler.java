@@ -34,7 +34,13 @@ final class ImportHandler implements WriteHandler<DataStateMachine> {
     public ErrorCode validate(RequestView request, DataStateMachine state, NodeLimits limits) {
         int count = request.decode(decoder).rowCount();
         int max = limits.maxBatchPoints();
-        return count < 1 || count > max ? Rejections.invalidBatchSize(request, count, "rows", max) : ErrorCode.OK;
+        if (count < 1 || count > max) {
+            return Rejections.invalidBatchSize(request, count, "rows", max);
+        }
+        DirectBuffer rows = new UnsafeBuffer();
+        decoder.wrapRows(rows);
+        int end = decodableBytes(rows);
+        return end == rows.capacity() ? ErrorCode.OK : request.reject(undecodable(end));
     }
 
     @Override
@@ -50,7 +56,11 @@ final class ImportHandler implements WriteHandler<DataStateMachine> {
         try {
             ownership = check(rows, collection, state.shards());
         } catch (GrapeException invalid) {
-            outcome.finishRejected(invalid);
+            if (decodableBytes(rows) < rows.capacity()) {
+                state.skipWrite(invalid);
+            } else {
+                outcome.finishRejected(invalid);
+            }
             return;
         }
         if (ownership != ErrorCode.OK) {
@@ -72,8 +82,7 @@ final class ImportHandler implements WriteHandler<DataStateMachine> {
         int count = 0;
         for (int offset = 0; offset < rows.capacity(); offset += row.encodedLength()) {
             if (!row.decode(rows, offset, rows.capacity() - offset)) {
-                throw ModelException.badRequest(
-                        "the row at offset " + offset + " is truncated or fails its checksum; verify the backup");
+                throw undecodable(offset);
             }
             validator.check(row);
             ErrorCode code = owned.checkOwnership(collection.id(), row.idHigh(), row.idLow());
@@ -104,6 +113,21 @@ final class ImportHandler implements WriteHandler<DataStateMachine> {
                 && !KeyedRows.holds(view, existing, Column.KEYED_ID, point.toBytes(), scratch)) {
             throw KeyedRows.collision("point " + point);
         }
+    }
+
+    /** Returns the offset of the first row that cannot be decoded, or the length of the rows. */
+    private static int decodableBytes(DirectBuffer rows) {
+        Row row = new Row();
+        int offset = 0;
+        while (row.decode(rows, offset, rows.capacity() - offset)) {
+            offset += row.encodedLength();
+        }
+        return offset;
+    }
+
+    private static ModelException undecodable(int offset) {
+        return ModelException.badRequest(
+                "the row at offset " + offset + " is truncated or fails its checksum; verify the backup");
     }
 
     private static void write(DirectBuffer rows, PointWriter writer) {

@@ -31,6 +31,12 @@ final class PlainPreconditions {
     @HotPath
     static @Nullable Collection findTarget(
             RequestView request, ListedPoints points, DataStateMachine state, WriteDeduplicator outcome) {
+        try {
+            points.wrap(request);
+        } catch (GrapeException unreadable) {
+            state.skipWrite(unreadable);
+            return null;
+        }
         Collection collection = state.catalog().live(request.collectionId());
         if (collection == null) {
             outcome.finishRejected(Rejections.unknownCollection(request));

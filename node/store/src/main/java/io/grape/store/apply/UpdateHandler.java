@@ -6,6 +6,7 @@ import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.model.log.LogDecoder;
+import io.grape.model.update.Update;
 import io.grape.query.trace.RequestTrace;
 import io.grape.query.update.CompiledBatch;
 import io.grape.store.catalog.Collection;
@@ -14,6 +15,7 @@ import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.request.Rejections;
 import io.grape.store.state.WriteHandler;
 import java.util.BitSet;
+import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Applies a list of general write operations atomically. */
@@ -54,15 +56,21 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
         UnsafeBuffer body = new UnsafeBuffer();
         request.decode(decoder).skipShards();
         decoder.wrapOperations(body);
+        List<Update> operations;
+        try {
+            operations = LogDecoder.updates(body);
+        } catch (RuntimeException unreadable) {
+            state.skipWrite(unreadable);
+            return;
+        }
         CompiledBatch batch;
         try {
-            batch = new CompiledBatch(LogDecoder.updates(body), collection.schema());
+            batch = new CompiledBatch(operations, collection.schema());
         } catch (GrapeException invalid) {
             outcome.finishRejected(invalid);
             return;
         } catch (RuntimeException bug) {
-            // Nothing has changed, and every replica fails alike. Stopping would stop them all, again at each restart.
-            outcome.finishRejected(new GrapeException(ErrorCode.INTERNAL, "cannot decode the operations: " + bug));
+            state.skipWrite(bug);
             return;
         }
         var allowance = new StorageAllowance(decoder.storageLimit(), decoder.isDiskLimit() == BooleanType.TRUE);

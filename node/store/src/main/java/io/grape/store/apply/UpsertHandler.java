@@ -54,7 +54,7 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
     @Override
     @HotPath
     public void apply(RequestView request, long index, DataStateMachine state, WriteDeduplicator outcome) {
-        Collection collection = PlainPreconditions.findTarget(request, points.wrap(request), state, outcome);
+        Collection collection = PlainPreconditions.findTarget(request, points, state, outcome);
         if (collection == null) {
             return;
         }

@@ -138,14 +138,24 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
 
     @Override
     public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
+        Edit edit;
+        try {
+            edit = decode(request);
+        } catch (RuntimeException unreadable) {
+            state.skipWrite(unreadable);
+            return;
+        }
         CatalogEditor editor =
                 new CatalogEditor(state.catalog(), index, state.limits().maxCollections());
         CatalogEntry entry;
         try {
-            decode(request).applyTo(editor);
+            edit.applyTo(editor);
             entry = editor.finish();
         } catch (GrapeException rejected) {
             outcome.finishRejected(reject(request, rejected));
+            return;
+        } catch (RuntimeException bug) {
+            state.skipWrite(bug);
             return;
         }
         if (entry != null) {

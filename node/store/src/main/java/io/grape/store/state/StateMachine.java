@@ -3,6 +3,7 @@ package io.grape.store.state;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.FrameValidator;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ActivateFeatureVersionDecoder;
@@ -33,6 +34,8 @@ import java.util.Objects;
 import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies a group's committed commands. Each batch is atomic and is applied once per client and sequence number.
@@ -46,6 +49,8 @@ import org.jspecify.annotations.Nullable;
 public abstract class StateMachine implements EntryApplier, AutoCloseable {
     /** The number of points that could be stored in the time of a full slice of an {@link EntryTask}. */
     private static final int WORK_PER_SLICE = 200;
+
+    private static final Logger LOG = LoggerFactory.getLogger(StateMachine.class);
 
     private final WriteDeduplicator deduplicator;
     private final ReplicaStores stores;
@@ -66,6 +71,8 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
 
     /** The state before the unfinished entry, which is what readers see. Null if no entry is unfinished. */
     private volatile @Nullable StateSample visibleSample;
+
+    private volatile @Nullable String skippedEntry;
 
     private final StateSample sampleBeforeEntry = new StateSample();
     private @Nullable EntryTask task;
@@ -270,6 +277,32 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
         if (deduplicator.begin(index, request)) {
             handlers().apply(request, index, deduplicator);
         }
+    }
+
+    /**
+     * Rejects the write that is being applied, which cannot be decoded or has hit a bug before changing anything. Every replica
+     * of this release fails alike, so stopping would stop them all, again at each restart. But an earlier release may have
+     * acknowledged the write, so it is logged and reported in health. Any exception that a handler throws stops the node.
+     */
+    public void skipWrite(RuntimeException cause) {
+        LOG.error(
+                "Committed entry cannot be applied and is skipped: index={} operation={} collectionId={}",
+                index,
+                request.operation(),
+                request.collectionId(),
+                cause);
+        if (skippedEntry == null) {
+            skippedEntry = "entry " + index + " (" + request.operation() + "): " + cause;
+        }
+        deduplicator.finishRejected(
+                cause instanceof GrapeException rejection
+                        ? rejection
+                        : new GrapeException(ErrorCode.INTERNAL, "cannot apply the write: " + cause));
+    }
+
+    /** Describes the first write that this instance has {@linkplain #skipWrite skipped}, or returns null. Thread-safe. */
+    public @Nullable String skippedEntry() {
+        return skippedEntry;
     }
 
     /** Makes a task the remaining work of the entry being applied. Its first slice runs in the same duty cycle. */

@@ -31,7 +31,8 @@ public interface WriteHandler<S extends StateMachine> {
      * here, because other entries may have been applied since validation.
      *
      * @param index the log index of the request
-     * @param outcome records the result and replies; call exactly one of its {@code finish} methods
+     * @param outcome records the result and replies; call exactly one of its {@code finish} methods, or
+     *     {@link StateMachine#skipWrite} if the request cannot be decoded
      */
     void apply(RequestView request, long index, S state, WriteDeduplicator outcome);
 
