@@ -1,6 +1,8 @@
 package io.grape.model.json;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.PayloadPath;
+import io.grape.model.rules.RequiredVersion;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.SchemaChange;
@@ -39,12 +41,24 @@ public final class CatalogCodec {
 
     /** Encodes the schema of a new collection. */
     public static String encodeSchema(CollectionSchema schema) {
-        return Trees.toJson(SchemaCodec.encode(schema));
+        return requestBody(RequiredVersion.of(schema), SchemaCodec.encode(schema));
     }
 
     /** Encodes schema changes as an array of objects, each with a "change" member that names its kind. */
     public static String encodeChanges(List<SchemaChange> changes) {
-        return Trees.toJson(Trees.array(changes, CatalogCodec::encodeChange));
+        return requestBody(
+                RequiredVersion.ofAll(changes, RequiredVersion::of), Trees.array(changes, CatalogCodec::encodeChange));
+    }
+
+    /**
+     * Content that needs more than the baseline is sent as {@code [version, content]}. A leader of 0.4.0 rejects that form. It
+     * would otherwise log an option that it does not know, which only the upgraded replicas would apply.
+     */
+    static String requestBody(int featureVersion, JsonNode content) {
+        return Trees.toJson(
+                featureVersion > FeatureVersion.BASELINE
+                        ? Trees.NODES.arrayNode().add(featureVersion).add(content)
+                        : content);
     }
 
     /** Encodes the paths of automatic indexes by collection id. Returns the empty string if there are none. */

@@ -30,7 +30,7 @@ public final class SchemaCodec {
 
     private static final Map<Metric, String> DISTANCES = Map.of(
             Metric.COSINE, "Cosine", Metric.DOT, "Dot", Metric.EUCLIDEAN, "Euclid", Metric.MANHATTAN, "Manhattan");
-    private static final List<String> COLLECTION_OPTIONS = List.of(
+    static final List<String> COLLECTION_OPTIONS = List.of(
             "shard_number",
             "replication_factor",
             "write_consistency_factor",
@@ -43,9 +43,9 @@ public final class SchemaCodec {
             "optimizers_config",
             "quantization_config",
             StrictMode.OPTION);
-    private static final List<String> VECTOR_OPTIONS =
+    static final List<String> VECTOR_OPTIONS =
             List.of("hnsw_config", "quantization_config", "on_disk", "memory", "index");
-    private static final List<String> INDEX_OPTIONS = List.of(
+    static final List<String> INDEX_OPTIONS = List.of(
             "is_tenant",
             "is_principal",
             "lookup",

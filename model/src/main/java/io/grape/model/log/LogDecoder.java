@@ -1,5 +1,6 @@
 package io.grape.model.log;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.ModelException;
 import io.grape.model.Parsers;
 import io.grape.model.json.Input;
@@ -15,8 +16,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Decodes what the log stores. The result depends only on the arguments. No rule runs here, so only a broken structure
@@ -24,6 +28,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class LogDecoder {
     private static final Parsers JSON = Parsers.json();
+
+    private static final Pattern VERSION_PREFIX = Pattern.compile("\\s*\\[\\s*(\\d{1,9})\\s*,");
 
     private LogDecoder() {}
 
@@ -39,9 +45,16 @@ public final class LogDecoder {
         return operations;
     }
 
-    /** Parses the JSON of an entry that changes the catalog. */
+    /** Returns the version of JSON in the form {@code [version, content]}, or else the baseline, without parsing the content. */
+    public static int declaredVersion(String json) {
+        Matcher prefix = VERSION_PREFIX.matcher(json);
+        return prefix.lookingAt() ? Integer.parseInt(prefix.group(1)) : FeatureVersion.BASELINE;
+    }
+
+    /** Parses the JSON of an entry that changes the catalog, and returns its content. */
     public static Input catalogBody(String json) {
-        return Input.stored(JSON.parse(json.getBytes(StandardCharsets.UTF_8)));
+        JsonNode tree = JSON.parse(json.getBytes(StandardCharsets.UTF_8));
+        return Input.stored(declaredVersion(json) > FeatureVersion.BASELINE ? tree.path(1) : tree);
     }
 
     /** Decodes the schema of a {@code CreateCollection} entry. */

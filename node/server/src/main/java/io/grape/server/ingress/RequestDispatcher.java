@@ -1,12 +1,9 @@
 package io.grape.server.ingress;
 
 import io.grape.cluster.AdminRequests;
-import io.grape.cluster.metadata.ClusterState;
-import io.grape.cluster.metadata.NodeRegistry;
 import io.grape.cluster.migration.MigrationRequester;
 import io.grape.cluster.rebalance.RebalanceRequestHandler;
 import io.grape.codecs.BackPressure;
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.Operation;
@@ -31,13 +28,13 @@ import io.grape.server.session.ErrorMessages;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.store.admission.CandidateScan;
+import io.grape.store.admission.FeatureGate;
 import io.grape.store.admission.WriteAdmission;
 import io.grape.store.admission.WriteLimits;
 import io.grape.store.capacity.ClientPressure;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import java.nio.ByteOrder;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -61,7 +58,7 @@ final class RequestDispatcher {
     private final ReplyPublisher replies;
     private final InboundRouter rings;
     private final HostedGroups groups;
-    private final ClusterState cluster;
+    private final FeatureGate features;
     private final WriteAdmission writes;
     private final AdmissionQueue admission;
     private final GroupResolver groupResolver;
@@ -101,7 +98,8 @@ final class RequestDispatcher {
         this.replies = replies;
         this.rings = rings;
         this.groups = groups;
-        this.cluster = context.cluster();
+        this.features =
+                new FeatureGate(groups, node -> context.cluster().registry().featureVersion(node));
         this.assembler = new RequestAssembler(context.limits().maxMessageLength(), replies);
         this.groupResolver = new GroupResolver(groups.router());
         this.requestMetrics = sessions.requestMetrics();
@@ -110,7 +108,8 @@ final class RequestDispatcher {
                 context.maxInFlightBytes(),
                 Runtime.getRuntime().maxMemory(),
                 context.resources());
-        this.writes = new WriteAdmission(groups, limits, replies::principal, (_, group) -> checkAccess(group));
+        this.writes =
+                new WriteAdmission(groups, limits, features, replies::principal, (_, group) -> checkAccess(group));
         var scans = new ScanQueue(
                 context.admission(),
                 new ScanHost(context.resources().pressure()),
@@ -360,29 +359,7 @@ final class RequestDispatcher {
         if (code == ErrorCode.STALE_CATALOG) {
             sessions.audit(request.sessionId()).onConcealedDenial(request);
         }
-        return code == ErrorCode.OK
-                        && request.operation().minFeatureVersion()
-                                > group.state().featureVersion()
-                ? rejectInactiveFeature(group)
-                : code;
-    }
-
-    /** Unless a member is known to be too old, activation is under way, and the client should retry. */
-    private ErrorCode rejectInactiveFeature(HostedGroup group) {
-        int required = request.operation().minFeatureVersion();
-        String text = request.operation() + " requires feature version " + required + ", but version "
-                + group.state().featureVersion() + " is active; ";
-        if (groups.metadata().state().featureVersion() < required) {
-            NodeRegistry registry = cluster.registry();
-            List<Integer> older = cluster.nodes().stream()
-                    .filter(node -> registry.featureVersion(node) != FeatureVersion.UNKNOWN
-                            && registry.featureVersion(node) < required)
-                    .toList();
-            if (!older.isEmpty()) {
-                return request.reject(ErrorCode.UNSUPPORTED_VERSION, text + "upgrade or remove nodes " + older);
-            }
-        }
-        return request.reject(BackPressure.CLUSTER_CHANGE.error(text + "retry once every member has started"));
+        return code == ErrorCode.OK ? features.check(request.operation().minFeatureVersion(), request, group) : code;
     }
 
     private final class ScanHost implements ScanQueue.Host {

@@ -11,6 +11,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.PublishCollectionEncoder;
 import io.grape.model.log.BatchHeap;
+import io.grape.model.rules.RequiredVersion;
 import io.grape.model.update.Update;
 import io.grape.model.update.UpdateCost;
 import io.grape.model.update.Updates;
@@ -49,6 +50,7 @@ public final class WriteAdmission {
 
     private final HostedGroups groups;
     private final WriteLimits limits;
+    private final FeatureGate features;
     private final StrictWrites strict;
     private final ProposedWrite proposed = new ProposedWrite();
     private final List<Check> checks;
@@ -57,15 +59,17 @@ public final class WriteAdmission {
      * Creates the checks of a node.
      *
      * @param callers gives the caller of a session
-     * @param access the check that writes share with reads: the scope of the caller's key and the group's feature version
+     * @param access the check that writes share with reads: the scope of the caller's key and the operation's feature version
      */
     public WriteAdmission(
             HostedGroups groups,
             WriteLimits limits,
+            FeatureGate features,
             LongFunction<Principal> callers,
             BiFunction<RequestView, HostedGroup, ErrorCode> access) {
         this.groups = groups;
         this.limits = limits;
+        this.features = features;
         this.strict = new StrictWrites(groups, callers);
         this.checks = List.of(
                 // May this replica accept a write from this caller?
@@ -75,6 +79,7 @@ public final class WriteAdmission {
                 // Is the request valid?
                 this::checkEnvelope,
                 this::checkCollection,
+                this::checkFeatureVersion,
                 this::checkContents,
                 // Can the group store it now?
                 WriteAdmission::checkMigration,
@@ -103,6 +108,7 @@ public final class WriteAdmission {
         BatchHeap heap =
                 UpdateChecks.heapShare(limits.heapBytes(), groups.dataGroups().size());
         List<Update> operations = UpdateChecks.decode(request, heap);
+        features.require(RequiredVersion.ofAll(operations, RequiredVersion::of), request, group);
         heap.add(UpdateCost.check(operations));
         UpdateChecks.checkFilters(operations, collection.schema());
         UpdateChecks.checkSchema(request, operations, collection);
@@ -210,6 +216,12 @@ public final class WriteAdmission {
         return groups.isCollectionPropagating(write.group(), write.request().collectionId())
                 ? BackPressure.CATALOG_CHANGE.reject(write.request())
                 : Rejections.unknownCollection(write.request());
+    }
+
+    @HotPath
+    private ErrorCode checkFeatureVersion(ProposedWrite write) {
+        int required = write.group().state().handlers().requiredVersion(write.request());
+        return features.check(required, write.request(), write.group());
     }
 
     /** Only the operation's handler can read the fields that are specific to its message. */

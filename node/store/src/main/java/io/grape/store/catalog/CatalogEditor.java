@@ -7,6 +7,8 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReason;
 import io.grape.model.Checks;
 import io.grape.model.json.CatalogCodec;
+import io.grape.model.json.SchemaCodec;
+import io.grape.model.json.Trees;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionDefinition;
@@ -393,7 +395,7 @@ public final class CatalogEditor {
             return "dimension " + vector.spec().dimension() + " and metric "
                     + vector.spec().metric().name().toLowerCase(Locale.ROOT);
         }
-        String json = CatalogCodec.encodeSchema(schema);
+        String json = Trees.toJson(SchemaCodec.encode(schema));
         return json.length() > 300 ? json.substring(0, 300) + "..." : json;
     }
 }

@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.PublishRequest;
@@ -15,6 +16,7 @@ import io.grape.codecs.sbe.UndropCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.model.json.Input;
 import io.grape.model.log.LogDecoder;
+import io.grape.model.rules.RequiredVersion;
 import io.grape.model.rules.SchemaRules;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionDefinition.Drop;
@@ -118,9 +120,24 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     }
 
     @Override
+    public int requiredVersion(RequestView request) {
+        CatalogEditor.checkSize("the catalog change", request.length(), CatalogEditor.MAX_DEFINITION_BYTES);
+        int declared = LogDecoder.declaredVersion(json(request));
+        if (declared > FeatureVersion.LATEST) {
+            return declared; // This release may not understand the content.
+        }
+        int computed = switch (decode(request)) {
+            case Create create -> RequiredVersion.of(create.schema());
+            case Alter alter -> RequiredVersion.ofAll(alter.changes(), RequiredVersion::of);
+            default -> FeatureVersion.BASELINE;
+        };
+        return Math.max(declared, computed);
+    }
+
+    @Override
     public ErrorCode validate(RequestView request, StateMachine state, NodeLimits limits) {
         try {
-            CatalogEditor.checkSize("the catalog change", request.length(), CatalogEditor.MAX_DEFINITION_BYTES);
+
             Edit edit = decode(request);
             edit.check();
             edit.options().forEach(StrictSchemas::checkOptions);
@@ -177,7 +194,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
                 CreateCollectionDecoder create = request.decode(new CreateCollectionDecoder());
                 String name = create.name();
                 Names.checkCollection(name);
-                Input body = LogDecoder.catalogBody(create.schema());
+                Input body = LogDecoder.catalogBody(json(request));
                 yield new Create(name, LogDecoder.schema(body), create.mustBeNew() == BooleanType.TRUE, body);
             }
             case DROP_COLLECTION -> {
@@ -207,16 +224,29 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
                 yield editor -> editor.publish(id, publish, period, message.emptyCollectionId());
             }
             case ALTER_COLLECTION -> {
-                Input body = LogDecoder.catalogBody(
-                        request.decode(new AlterCollectionDecoder()).changes());
+                Input body = LogDecoder.catalogBody(json(request));
                 yield new Alter(id, LogDecoder.schemaChanges(body), body);
             }
             case UPDATE_ALIASES -> {
-                Input body = LogDecoder.catalogBody(
-                        request.decode(new UpdateAliasesDecoder()).actions());
+                Input body = LogDecoder.catalogBody(json(request));
                 yield new ChangeAliases(LogDecoder.aliasActions(body), body);
             }
             default -> throw new IllegalArgumentException(request.operation() + " does not change the catalog");
+        };
+    }
+
+    /** Returns the JSON in a request, or an empty string. */
+    private static String json(RequestView request) {
+        return switch (request.operation()) {
+            case CREATE_COLLECTION -> {
+                CreateCollectionDecoder create = request.decode(new CreateCollectionDecoder());
+                create.skipName();
+                yield create.schema();
+            }
+            case ALTER_COLLECTION ->
+                request.decode(new AlterCollectionDecoder()).changes();
+            case UPDATE_ALIASES -> request.decode(new UpdateAliasesDecoder()).actions();
+            default -> "";
         };
     }
 

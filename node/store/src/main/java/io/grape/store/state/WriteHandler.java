@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -23,6 +24,15 @@ public interface WriteHandler<S extends StateMachine> {
      * @return {@code OK}, or the error to send to the client
      */
     ErrorCode validate(RequestView request, S state, NodeLimits limits);
+
+    /**
+     * Returns the {@link FeatureVersion} that the content of a request needs. Runs before {@link #validate}, on the same thread.
+     *
+     * @throws io.grape.codecs.GrapeException if the request cannot be decoded
+     */
+    default int requiredVersion(RequestView request) {
+        return FeatureVersion.BASELINE;
+    }
 
     /**
      * Applies a committed request on each replica's apply thread. Duplicates have already been filtered out.

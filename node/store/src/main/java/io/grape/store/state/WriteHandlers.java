@@ -53,6 +53,12 @@ public final class WriteHandlers<S extends StateMachine> {
         return Objects.requireNonNull(validators.get(request.operation())).validate(request, state, limits);
     }
 
+    /** See {@link WriteHandler#requiredVersion}. Ingress thread only. */
+    @HotPath
+    public int requiredVersion(RequestView request) {
+        return Objects.requireNonNull(validators.get(request.operation())).requiredVersion(request);
+    }
+
     @HotPath
     boolean isSliced(Operation operation) {
         return applier(operation).isSliced();

@@ -34,7 +34,9 @@ public record TestAdmission(long maxInFlightBytes) {
                 new ShardRouter(InitialShardTable.of(1, 1, List.of(0))));
         var limits = new WriteLimits(
                 NodeLimits.defaults(), maxInFlightBytes, 256 << 20, NodeResources.unlimited(() -> 0, () -> 0));
-        return new WriteAdmission(groups, limits, _ -> null, (_, _) -> ErrorCode.OK);
+        // The only member supports no more than the active version.
+        var features = new FeatureGate(groups, _ -> group.state().featureVersion());
+        return new WriteAdmission(groups, limits, features, _ -> null, (_, _) -> ErrorCode.OK);
     }
 
     private static HostedGroup leader(int groupId, StateMachine state) {
