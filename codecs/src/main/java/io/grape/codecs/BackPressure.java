@@ -34,6 +34,8 @@ public enum BackPressure {
 
     private final String cause;
     private final String message;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The record and its components are immutable.
     private final ErrorDetails details = ErrorDetails.of(ErrorReason.valueOf(name()), "");
 
     BackPressure(String cause, String remedy) {

@@ -32,7 +32,7 @@ final class YamlValues {
             when setting.key().equals(MEMBERS) ->
                 members(members.stream().map(MemberConfig.class::cast).toList());
             case Long scaled -> setting.inConfiguredUnit(scaled);
-            case Enum<?> constant -> Settings.spellings(setting.type()).get(constant.ordinal());
+            case Enum<?> constant -> Settings.spelling(constant);
             case Path path -> path.toString();
             case Map<?, ?> map -> new TreeMap<>(map);
             case Object plain -> plain;

@@ -49,9 +49,13 @@ public final class Settings {
     /** Returns how a configuration spells the constants of an enum, by ordinal. */
     public static List<String> spellings(Class<?> enumType) {
         return Arrays.stream(enumType.getEnumConstants())
-                .map(constant ->
-                        ((Enum<?>) constant).name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                .map(constant -> spelling((Enum<?>) constant))
                 .toList();
+    }
+
+    /** Returns how a configuration spells a constant, such as {@code busy-spin}. */
+    public static String spelling(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Returns the settings of a record and of the records in it, in the order of their declaration. */
