@@ -70,11 +70,11 @@ class InterruptedMigrationSystemTest {
                 Wait.until(
                         "a snapshot",
                         () -> nodes.node(3).checkpointCounters(destination).installed() > 0);
-                assertThat(stagingStores(nodes, 3, destination)).isEmpty();
+                assertThat(spillStores(nodes, 3, destination)).isEmpty();
                 assertThat(client.collection(points).count().points()).isEqualTo(POINTS - 1);
                 Wait.until(
                         "spilled changes",
-                        () -> !stagingStores(nodes, 3, table.groupOf(0)).isEmpty());
+                        () -> !spillStores(nodes, 3, table.groupOf(0)).isEmpty());
 
                 client.collection(points).delete(ids[3]);
                 List.of(1, 2, 3).forEach(nodes::stop);
@@ -94,24 +94,24 @@ class InterruptedMigrationSystemTest {
                                     .getFirst()
                                     .payload())
                             .isEqualTo(Payloads.parse(PAYLOAD));
-                    awaitNoStagingStores(nodes, nodeId);
+                    awaitNoSpillStores(nodes, nodeId);
                 }
             }
         }
     }
 
-    private static List<String> stagingStores(TestNodes nodes, int nodeId, int groupId) {
+    private static List<String> spillStores(TestNodes nodes, int nodeId, int groupId) {
         return List.of(nodes.directoryOf(nodeId)
                 .resolve("collections/" + groupId)
                 .toFile()
                 .list((parent, name) -> name.startsWith("-")));
     }
 
-    private static void awaitNoStagingStores(TestNodes nodes, int nodeId) {
+    private static void awaitNoSpillStores(TestNodes nodes, int nodeId) {
         for (int groupId : List.of(1, 2)) {
             Wait.until(
                     "the removal of the staged files",
-                    () -> stagingStores(nodes, nodeId, groupId).isEmpty());
+                    () -> spillStores(nodes, nodeId, groupId).isEmpty());
         }
     }
 

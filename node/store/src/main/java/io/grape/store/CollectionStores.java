@@ -17,7 +17,7 @@ import io.grape.store.config.NodeLimits;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;
 import io.grape.store.storage.Quarantine;
-import io.grape.store.storage.StagingStores;
+import io.grape.store.storage.SpillStores;
 import io.grape.store.storage.StoreFactory;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.collection.IndexBuilder;
@@ -244,10 +244,10 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
                 .enterIfCorrupt(storeId, corruption);
     }
 
-    /** A staging store has no budget of its own: the leader rejects a copy that its collections could not hold. */
+    /** A spill store is not subject to the budget of a collection. */
     private PointStoreConfig config(Path path, int storeId, List<Column> columns) {
         return PointStoreConfig.of(
-                        path, columns, StagingStores.isStaging(storeId) ? NodeLimits.UNLIMITED_BYTES : budgetBytes)
+                        path, columns, SpillStores.isSpill(storeId) ? NodeLimits.UNLIMITED_BYTES : budgetBytes)
                 .withDiskSpace(nodeBudget.disk())
                 .withPreallocator(pageExecutor);
     }

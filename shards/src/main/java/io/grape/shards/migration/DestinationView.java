@@ -7,17 +7,17 @@ package io.grape.shards.migration;
  * @param rounds completed copy rounds, except those with less than three quarters of the previous round's rows
  * @param lastRoundRows rows and deletions in the last completed round
  * @param verification result of comparing the copy with the sealed source
- * @param inPlace state of the rows that are imported in place
+ * @param progress state of the imported rows
  */
 public record DestinationView(
         ShardOwnershipState ownership,
         int rounds,
         long lastRoundRows,
         Verification verification,
-        InPlaceProgress inPlace) {
+        ImportProgress progress) {
     /** Creates the view of a destination that has no rows in place. */
     public DestinationView(ShardOwnershipState ownership, int rounds, long lastRoundRows, Verification verification) {
-        this(ownership, rounds, lastRoundRows, verification, InPlaceProgress.NONE);
+        this(ownership, rounds, lastRoundRows, verification, ImportProgress.NONE);
     }
 
     /** Result of comparing the staged copy with the sealed source. */

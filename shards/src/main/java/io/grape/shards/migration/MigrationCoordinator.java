@@ -106,6 +106,6 @@ public final class MigrationCoordinator {
         if (destination.ownership().closedThrough() < id) {
             return MigrationStep.CLEAN_DESTINATION;
         }
-        return destination.inPlace().isPurgePending() ? MigrationStep.PURGE_DESTINATION : MigrationStep.FINISH;
+        return destination.progress().isPurgePending() ? MigrationStep.PURGE_DESTINATION : MigrationStep.FINISH;
     }
 }

@@ -21,7 +21,7 @@ import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.migration.InPlaceImport;
+import io.grape.store.migration.ShardImport;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.storage.CollectionStore;
 import java.util.HashMap;
@@ -68,7 +68,7 @@ public final class MigrationDriver implements PeriodicTask {
     private final CutoverBatcher cutoverBatcher = new CutoverBatcher(ProposedSteps.RETRY_INTERVAL_NS);
     private final Map<Integer, PendingMigrationRequest> pendingRequests = new HashMap<>();
     private final ProposedSteps proposedSteps = new ProposedSteps();
-    private final Map<Integer, InPlaceWork> inPlaceWork = new HashMap<>();
+    private final Map<Integer, MigrationWork> workByShard = new HashMap<>();
     /** The unfinished migrations as of the last poll. */
     private List<MigrationTable.Entry> activeMigrations = List.of();
 
@@ -189,7 +189,7 @@ public final class MigrationDriver implements PeriodicTask {
             if (!activeShards.contains(entry.shard())) {
                 copies.stop(entry.shard());
                 proposedSteps.remove(entry.shard());
-                CloseHelper.close(inPlaceWork.remove(entry.shard()));
+                CloseHelper.close(workByShard.remove(entry.shard()));
                 sealedShards.remove(entry.shard());
                 abortRequests.remove(entry.shard());
 
@@ -229,18 +229,18 @@ public final class MigrationDriver implements PeriodicTask {
         return null;
     }
 
-    private InPlaceWork workOf(MigrationTable.Entry entry) {
-        InPlaceWork work = inPlaceWork.get(entry.shard());
+    private MigrationWork workOf(MigrationTable.Entry entry) {
+        MigrationWork work = workByShard.get(entry.shard());
         if (work == null || work.migrationId() != entry.migration().migrationId()) {
             CloseHelper.close(work);
-            work = new InPlaceWork(entry, limits);
-            inPlaceWork.put(entry.shard(), work);
+            work = new MigrationWork(entry, limits);
+            workByShard.put(entry.shard(), work);
         }
         return work;
     }
 
     private int advance(MigrationTable.Entry entry, long nowNs) {
-        InPlaceWork work = workOf(entry);
+        MigrationWork work = workOf(entry);
         ShardObservation source = peers.observe(entry, entry.migration().source());
         ShardObservation destination =
                 work.withIndexing(peers.observe(entry, entry.migration().destination()), nowNs);
@@ -297,7 +297,7 @@ public final class MigrationDriver implements PeriodicTask {
             return copy(entry, source, destination, nowNs);
         }
         boolean isReady = export.isReadyToSeal()
-                && !destination.views().destination().inPlace().isIndexing();
+                && !destination.views().destination().progress().isIndexing();
         int work = isReady ? propose(MigrationStep.SEAL, entry, source, destination, nowNs) : 0;
         if (export.needsRound(nowNs) && !isSourceUnchanged(source, destination.views())) {
             return work + copy(entry, source, destination, nowNs);
@@ -462,7 +462,7 @@ public final class MigrationDriver implements PeriodicTask {
             CollectionStore store = collection.store();
             long pendingBytes = destination.pendingWrites().bytes();
             long bytes = shards.incomingBytes() + pendingBytes;
-            long allPoints = points + pendingBytes / InPlaceImport.minRowBytes(collection);
+            long allPoints = points + pendingBytes / ShardImport.minRowBytes(collection);
             if (points > 0
                     && (store.checkCapacity(allPoints, bytes) != ErrorCode.OK
                             || !store.disk().fits(store.growthBytes(allPoints, bytes)))) {

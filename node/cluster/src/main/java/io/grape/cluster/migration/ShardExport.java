@@ -57,7 +57,7 @@ final class ShardExport implements AutoCloseable {
             lastRoundNs = nowNs;
         }
         pacer.onChanged(source.appliedIndex().getAsLong(), digest.changedCost());
-        pacer.onCopied(copiedIndex, destination.destination().inPlace().receivedCost(), nowNs);
+        pacer.onCopied(copiedIndex, destination.destination().progress().receivedCost(), nowNs);
         source.data().shards().throttled().set(shard, pacer.isThrottled());
     }
 

@@ -17,7 +17,7 @@ import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;
-import io.grape.store.storage.StagingStores;
+import io.grape.store.storage.SpillStores;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
@@ -107,9 +107,9 @@ final class GroupRecovery implements AutoCloseable {
                 && (checkpoint == null || images.values().stream().anyMatch(image -> countLosses(image) > 0));
         if (!usesWholeLog) {
             // Migration commands cannot be applied if the spilled changes of an export are damaged.
-            boolean isStagingDamaged = images.entrySet().stream()
-                    .anyMatch(store -> StagingStores.isStaging(store.getKey()) && countLosses(store.getValue()) > 0);
-            if (checkpoint == null || isStagingDamaged || !history.isCompleteAfter(checkpoint.index())) {
+            boolean isSpillDamaged = images.entrySet().stream()
+                    .anyMatch(store -> SpillStores.isSpill(store.getKey()) && countLosses(store.getValue()) > 0);
+            if (checkpoint == null || isSpillDamaged || !history.isCompleteAfter(checkpoint.index())) {
                 return false;
             }
             start = checkpoint.index();

@@ -27,7 +27,7 @@ import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;
-import io.grape.store.storage.StagingStores;
+import io.grape.store.storage.SpillStores;
 import io.grape.store.storage.StoreFactory;
 import io.grape.store.testing.EmptyStore;
 import io.grape.vectors.PointStore;
@@ -395,7 +395,7 @@ abstract class MigrationDriverTest {
         stores = groupId -> (id, columns) -> new MappedStore(PointStore.open(PointStoreConfig.of(
                 directory.resolve(groupId + "-" + id),
                 columns,
-                StagingStores.isStaging(id) ? 1L << 28 : budgets[groupId])));
+                SpillStores.isSpill(id) ? 1L << 28 : budgets[groupId])));
         CatalogEntry catalog = new CatalogEntry(
                 7, 2, List.of(CollectionDefinition.of(1, "points", DIMENSION, io.grape.model.schema.Metric.DOT)));
         for (int groupId = 1; groupId <= 2; groupId++) {

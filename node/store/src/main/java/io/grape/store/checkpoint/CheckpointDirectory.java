@@ -4,7 +4,7 @@ import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.ShardHash;
 import io.grape.store.state.StateCodec;
-import io.grape.store.storage.StagingStores;
+import io.grape.store.storage.SpillStores;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
@@ -443,7 +443,7 @@ public final class CheckpointDirectory {
             return;
         }
         int nextCollectionId = StateCodec.nextCollectionId(current.state());
-        int lastStagingId = StagingStores.lastId(current.state());
+        int lastSpillId = SpillStores.lastId(current.state());
         try {
             for (Path file : listManifests()) {
                 if (!file.equals(path(current.index()))) {
@@ -472,7 +472,7 @@ public final class CheckpointDirectory {
                 if (!referenced.contains(name)
                         && isObsolete(
                                 name,
-                                id -> id >= lastStagingId && ShardHash.serialNumber(id) < nextCollectionId,
+                                id -> id >= lastSpillId && ShardHash.serialNumber(id) < nextCollectionId,
                                 current.index())) {
                     files.delete(path);
                 }

@@ -5,7 +5,7 @@ import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
 import io.grape.store.storage.DamagedDrops;
 import io.grape.store.storage.MappedStore;
-import io.grape.store.storage.StagingStores;
+import io.grape.store.storage.SpillStores;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.ImageVerifier;
@@ -81,7 +81,7 @@ public final class DamageTracker implements StoreDamage.Policy {
 
     /** The rows of an incoming shard are not tolerated, because no client can replace them. */
     private boolean tolerates(StoreSection section) {
-        return toleratesDamage() && !StagingStores.isStaging(section.collectionId());
+        return toleratesDamage() && !SpillStores.isSpill(section.collectionId());
     }
 
     private void addToStore(StoreSection section, int row, VectorsException mismatch) {

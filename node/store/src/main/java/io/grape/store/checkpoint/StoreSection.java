@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The part of a checkpoint manifest that describes one collection's store.
  *
- * @param collectionId collection id, or the negative id of a staging store
+ * @param collectionId collection id, or the negative id of a spill store
  * @param installedAt origin of the store's directory: 0 if created locally, the snapshot index if installed from a
  *     snapshot, or at most the negated sequence number of the source store if created by compaction
  * @param manifest row counts, sequence number and files at the checkpoint

@@ -192,8 +192,7 @@ public final class CopyRoundSender implements AutoCloseable {
         if (changes.spillId() != ShardChanges.NO_SPILL) {
             CollectionStore store = source.spillStore(changes.spillId());
             if (store == null) {
-                throw new VectorsException(
-                        Reason.STORE_CLOSED, "staging store " + changes.spillId() + " was discarded");
+                throw new VectorsException(Reason.STORE_CLOSED, "spill store " + changes.spillId() + " was discarded");
             }
             spilled = new SpilledChanges(store, plan.from());
         }
@@ -215,7 +214,7 @@ public final class CopyRoundSender implements AutoCloseable {
 
     private void putRow(Collection collection, Row row) {
         chunk.put(ChunkRows.ROW, collection.id(), row);
-        storedBytes += InPlaceImport.minRowBytes(collection);
+        storedBytes += ShardImport.minRowBytes(collection);
     }
 
     private void putChanged(Change point) {

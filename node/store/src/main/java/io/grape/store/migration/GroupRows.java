@@ -4,7 +4,7 @@ import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
 import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.state.ReplicaStores;
-import io.grape.store.storage.StagingStores;
+import io.grape.store.storage.SpillStores;
 
 /**
  * The parts of a data group's state that move with a shard. Confined to the apply thread.
@@ -19,7 +19,7 @@ public record GroupRows(ReplicaStores stores, WriteDeduplicator deduplicator) {
     }
 
     /** Returns the stores for migrations in progress. */
-    public StagingStores staging() {
-        return stores.staging();
+    public SpillStores spills() {
+        return stores.spills();
     }
 }

@@ -11,7 +11,7 @@ import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads the changes that an outgoing shard spilled to a staging store. Rows are in log order, and only the latest
+ * Reads the changes that an outgoing shard spilled to a spill store. Rows are in log order, and only the latest
  * change of a point is live.
  *
  * <pre>

@@ -3,7 +3,7 @@ package io.grape.store.ownership;
 import io.grape.platform.HotPath;
 import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.ContentDigest;
-import io.grape.shards.migration.InPlaceProgress;
+import io.grape.shards.migration.ImportProgress;
 import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.migration.group.ShardChanges;
 import io.grape.shards.migration.group.ShardViews;
@@ -11,7 +11,7 @@ import io.grape.shards.migration.group.StagingArea;
 import io.grape.store.catalog.Collection;
 import io.grape.store.migration.CopyRoundSender;
 import io.grape.store.migration.GroupRows;
-import io.grape.store.migration.InPlaceImport;
+import io.grape.store.migration.ShardImport;
 import io.grape.store.migration.ShardScope;
 import io.grape.store.migration.SpilledChanges;
 import java.util.BitSet;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Little-endian
  * size  field    meaning
  *  4+n  shards   bit set of the shards that are being exported, imported or purged
- *    *  imports  int count, each: int shard, InPlaceImport
+ *    *  imports  int count, each: int shard, ShardImport
  * </pre>
  *
  * <p>Confined to the apply thread unless noted otherwise.
@@ -45,7 +45,7 @@ final class MigrationStorage implements StagingArea {
     private final long windowBytes;
 
     private final BitSet migrating = new BitSet();
-    private final Map<Integer, InPlaceImport> imports = new TreeMap<>();
+    private final Map<Integer, ShardImport> imports = new TreeMap<>();
     private final Map<Integer, ContentDigest> publishedDigests = new HashMap<>();
     private @Nullable GroupRows rows;
     private long publishIndex;
@@ -83,9 +83,9 @@ final class MigrationStorage implements StagingArea {
 
     /** Adds the state of the hidden rows to a shard's views. */
     ShardViews describe(int shard, ShardViews views) {
-        InPlaceImport copy = imports.get(shard);
+        ShardImport copy = imports.get(shard);
         return views.with(
-                new InPlaceProgress(views.source().isPurgePending(), false, copy == null ? 0 : copy.receivedCost()));
+                new ImportProgress(views.source().isPurgePending(), false, copy == null ? 0 : copy.receivedCost()));
     }
 
     /** Returns the size of the rows that may still reach the collections without a check of their capacity. Thread-safe. */
@@ -96,7 +96,7 @@ final class MigrationStorage implements StagingArea {
 
     /** Returns how many of the rows of {@link #incomingBytes} may belong to a collection. Thread-safe. */
     long incomingRows(Collection collection) {
-        long windowRows = windowBytes / InPlaceImport.minRowBytes(collection) + CopyRoundSender.MAX_CHUNKS_IN_FLIGHT;
+        long windowRows = windowBytes / ShardImport.minRowBytes(collection) + CopyRoundSender.MAX_CHUNKS_IN_FLIGHT;
         return importCount * windowRows;
     }
 
@@ -110,11 +110,11 @@ final class MigrationStorage implements StagingArea {
     @Override
     public void begin(int shard, long migrationId) {
         migrating.set(shard);
-        imports.put(shard, new InPlaceImport(new ShardScope(shard, shardCount), rows()));
+        imports.put(shard, new ShardImport(new ShardScope(shard, shardCount), rows()));
         updateReservation();
     }
 
-    private InPlaceImport importOf(int shard) {
+    private ShardImport importOf(int shard) {
         return Objects.requireNonNull(imports.get(shard), "the shard is not being imported");
     }
 
@@ -141,7 +141,7 @@ final class MigrationStorage implements StagingArea {
 
     @Override
     public void publish(int shard, long migrationId) {
-        InPlaceImport copy = importOf(shard);
+        ShardImport copy = importOf(shard);
         imports.remove(shard);
         publishedDigests.put(shard, copy.digest());
         copy.mergeClients(publishIndex);
@@ -165,14 +165,14 @@ final class MigrationStorage implements StagingArea {
 
     @Override
     public int spill(int spillId, List<ShardChanges.Change> changes) {
-        int storeId = spillId == ShardChanges.NO_SPILL ? rows().staging().create() : spillId;
-        SpilledChanges.append(rows().staging().get(storeId), changes);
+        int storeId = spillId == ShardChanges.NO_SPILL ? rows().spills().create() : spillId;
+        SpilledChanges.append(rows().spills().get(storeId), changes);
         return storeId;
     }
 
     @Override
     public void discardSpill(int spillId) {
-        rows().staging().discard(spillId);
+        rows().spills().discard(spillId);
     }
 
     byte[] encode() {
@@ -189,7 +189,7 @@ final class MigrationStorage implements StagingArea {
         migrating.or(BitSet.valueOf(in.getBytes()));
         for (int remaining = in.getCount(Integer.BYTES); remaining > 0; remaining--) {
             int shard = in.getIntBelow(shardCount);
-            imports.put(shard, InPlaceImport.decode(in, new ShardScope(shard, shardCount), rows()));
+            imports.put(shard, ShardImport.decode(in, new ShardScope(shard, shardCount), rows()));
         }
         updateReservation();
     }

@@ -160,7 +160,7 @@ public final class OwnedShards {
 
     /** Returns the store of a {@link ShardChanges#spillId}, or null if it has been discarded. Thread-safe. */
     public @Nullable CollectionStore spillStore(int spillId) {
-        return rows().staging().all().get(spillId);
+        return rows().spills().all().get(spillId);
     }
 
     /** Returns the encoded {@link SealedState} of a shard, or null if it is not sealed. Thread-safe. */
@@ -360,7 +360,7 @@ public final class OwnedShards {
         long allowed = seal.sealedDigest().rows() - changes.recent().size();
         long spilled = changes.spillId() == ShardChanges.NO_SPILL
                 ? 0
-                : SpilledChanges.count(rows().staging().get(changes.spillId()), seal.sealedIndex(), allowed);
+                : SpilledChanges.count(rows().spills().get(changes.spillId()), seal.sealedIndex(), allowed);
         return spilled <= allowed;
     }
 

@@ -10,7 +10,7 @@ import io.grape.store.catalog.Collection;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.CompactionRequests;
 import io.grape.store.storage.DamagedDrops;
-import io.grape.store.storage.StagingStores;
+import io.grape.store.storage.SpillStores;
 import io.grape.store.storage.StoreDisposal;
 import io.grape.store.storage.StoreFactory;
 import io.grape.vectors.model.Column;
@@ -26,14 +26,14 @@ import java.util.stream.Collectors;
 
 /**
  * The open stores of one replica, which checkpoints, compaction and scrubbing work on. A data group has one for each
- * collection, and its {@link StagingStores}.
+ * collection, and its {@link SpillStores}.
  *
  * <p>Only the apply thread changes the set. The methods that return a value are thread-safe.
  */
 public final class ReplicaStores {
     private final StoreFactory factory;
     private final BooleanSupplier isExporting;
-    private final StagingStores staging;
+    private final SpillStores spills;
     private final CompactionRequests compactionRequests = new CompactionRequests();
     private final DamagedDrops damagedDrops = new DamagedDrops(this::toleratesDamage);
     private final AtomicLong updatedBytes = new AtomicLong();
@@ -48,7 +48,7 @@ public final class ReplicaStores {
     public ReplicaStores(StoreFactory factory, BooleanSupplier isExporting) {
         this.factory = factory;
         this.isExporting = isExporting;
-        this.staging = new StagingStores(factory, () -> disposal);
+        this.spills = new SpillStores(factory, () -> disposal);
     }
 
     /** Creates a set that stays empty. */
@@ -90,9 +90,9 @@ public final class ReplicaStores {
         return compactionRequests;
     }
 
-    /** Returns the stores of the collections and the {@link StagingStores}, by ascending id. */
+    /** Returns the stores of the collections and the {@link SpillStores}, by ascending id. */
     public Map<Integer, CollectionStore> byId() {
-        Map<Integer, CollectionStore> all = new TreeMap<>(staging.all());
+        Map<Integer, CollectionStore> all = new TreeMap<>(spills.all());
         collections.allIncludingDropped().forEach(collection -> all.put(collection.id(), collection.store()));
         return all;
     }
@@ -104,8 +104,8 @@ public final class ReplicaStores {
     }
 
     /** Returns the stores of the migrations in progress. */
-    public StagingStores staging() {
-        return staging;
+    public SpillStores spills() {
+        return spills;
     }
 
     /** Returns whether a migration is copying points out of the stores. Apply thread only. */

@@ -31,7 +31,7 @@ import org.agrona.ExpandableArrayBuffer;
  *      +     *  clients           see DeduplicationTable
  *      +     8  updatedBytes      see StorageAllowance
  *      +     8  limits            int maxClients, int maxCollections
- *      +     *  staging           appended by StagingStores
+ *      +     *  spills            appended by SpillStores
  * </pre>
  *
  * <p>The encoding is deterministic. This class is stateless.

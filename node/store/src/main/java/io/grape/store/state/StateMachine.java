@@ -186,7 +186,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
 
     /** Serializes the state held outside the collection stores. Apply thread only. */
     public byte[] save() {
-        return stores.staging()
+        return stores.spills()
                 .appendTo(StateCodec.encode(
                         featureVersion,
                         catalog(),
@@ -204,7 +204,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     public byte[] saveForRecovery(byte[] savedCommands) {
         var noClients = new DeduplicationTable(limits.maxClients());
         return ReplicaStores.none()
-                .staging()
+                .spills()
                 .appendTo(StateCodec.encode(featureVersion, catalog(), savedCommands, noClients, 0, limits));
     }
 
@@ -231,7 +231,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
         version = 2 * appliedIndex - 1;
         deduplicator.effects().reset(appliedIndex);
         stores.setIndex(appliedIndex);
-        stores.staging().load(state, storesById);
+        stores.spills().load(state, storesById);
         loadGroupState(appliedIndex, catalog, StateCodec.decodeCommands(bytes), storesById);
         deduplicator.load(bytes);
         stores.updatedBytes().set(bytes.getLong());

@@ -54,7 +54,7 @@ public final class DamagedDrops {
         if (corruption == null
                 || !isSoleReplica.getAsBoolean()
                 || liveIds.contains(storeId)
-                || StagingStores.isStaging(storeId)) {
+                || SpillStores.isSpill(storeId)) {
             return false;
         }
         if (droppedIds.contains(storeId)) {

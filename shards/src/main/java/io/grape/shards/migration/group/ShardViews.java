@@ -4,7 +4,7 @@ import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.DestinationView;
 import io.grape.shards.migration.DestinationView.Verification;
-import io.grape.shards.migration.InPlaceProgress;
+import io.grape.shards.migration.ImportProgress;
 import io.grape.shards.migration.ShardOwnershipState;
 import io.grape.shards.migration.SourceView;
 import java.nio.ByteOrder;
@@ -27,7 +27,7 @@ import org.agrona.ExpandableArrayBuffer;
  *    140     8  lastRoundRows   rows in the last completed round
  *    148     4  verification    0 pending, 1 equal, 2 different
  *    152    20  cursor          long stagedIndex, long attempt, int nextSequence
- *    172    16  inPlace         int isPurgePending, int isIndexing, long receivedCost
+ *    172    16  progress         int isPurgePending, int isIndexing, long receivedCost
  *
  * ownership state: int owner, then longs exporting, sealedFor, sealedIndex, staging, stagedIndex, closedThrough
  * </pre>
@@ -46,19 +46,19 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
             List.of(Verification.PENDING, Verification.EQUAL, Verification.DIFFERENT);
 
     /** Returns these views with another state of the import in place. */
-    public ShardViews with(InPlaceProgress inPlace) {
+    public ShardViews with(ImportProgress progress) {
         var next = new DestinationView(
                 destination.ownership(),
                 destination.rounds(),
                 destination.lastRoundRows(),
                 destination.verification(),
-                inPlace);
+                progress);
         return new ShardViews(source, next, cursor);
     }
 
     /** Serializes the views deterministically. */
     public byte[] encode() {
-        InPlaceProgress inPlace = destination.inPlace();
+        ImportProgress progress = destination.progress();
         ByteCursor out = new ByteCursor(new ExpandableArrayBuffer(ENCODED_BYTES)).putInt(VERSION);
         source.ownership().encode(out);
         source.sealedDigest().encode(out);
@@ -70,9 +70,9 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
                 .putLong(cursor.stagedIndex())
                 .putLong(cursor.attempt())
                 .putInt(cursor.nextSequence())
-                .putInt(inPlace.isPurgePending() ? 1 : 0)
-                .putInt(inPlace.isIndexing() ? 1 : 0)
-                .putLong(inPlace.receivedCost());
+                .putInt(progress.isPurgePending() ? 1 : 0)
+                .putInt(progress.isIndexing() ? 1 : 0)
+                .putLong(progress.receivedCost());
         return out.toArray();
     }
 
@@ -100,6 +100,6 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
                 in.getLong(),
                 VERIFICATION_BY_CODE.get(in.getIntBelow(VERIFICATION_BY_CODE.size())));
         var views = new ShardViews(source, destination, new ChunkCursor(in.getLong(), in.getLong(), in.getInt()));
-        return views.with(new InPlaceProgress(in.getInt() != 0, in.getInt() != 0, in.getLong()));
+        return views.with(new ImportProgress(in.getInt() != 0, in.getInt() != 0, in.getLong()));
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.DestinationView;
 import io.grape.shards.migration.DestinationView.Verification;
-import io.grape.shards.migration.InPlaceProgress;
+import io.grape.shards.migration.ImportProgress;
 import io.grape.shards.migration.ShardOwnershipState;
 import io.grape.shards.migration.SourceView;
 import java.util.List;
@@ -28,8 +28,8 @@ class ShardViewsTest {
     }
 
     @Test
-    void progressInPlaceRoundTrips() {
-        for (var progress : List.of(new InPlaceProgress(false, true, 7), new InPlaceProgress(true, false, 0))) {
+    void importProgressRoundTrips() {
+        for (var progress : List.of(new ImportProgress(false, true, 7), new ImportProgress(true, false, 0))) {
             ShardViews views = randomViews(new Random(3)).with(progress);
             UnsafeBuffer buffer = new UnsafeBuffer(views.encode());
             assertThat(ShardViews.canDecode(buffer, 0, buffer.capacity())).isTrue();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class InPlaceImportTest {
+class ShardImportTest {
     private static final int COLLECTION = 1;
     private static final ShardScope SCOPE = new ShardScope(1, 2);
 
@@ -31,7 +31,7 @@ class InPlaceImportTest {
     private final GroupRows group;
     private final CollectionStore store;
 
-    InPlaceImportTest(@TempDir Path directory) {
+    ShardImportTest(@TempDir Path directory) {
         fixture = new StateMachineFixture(directory, 4);
         fixture.apply(new Requests().create(1, 1, "points", 2, Metric.DOT));
         group = new GroupRows(fixture.machine.stores(), null);
@@ -45,7 +45,7 @@ class InPlaceImportTest {
 
     @Test
     void keepsLatestCompleteEntryOfEachPointAcrossInterruptionsAndReloads() {
-        InPlaceImport copy = new InPlaceImport(SCOPE, group);
+        ShardImport copy = new ShardImport(SCOPE, group);
         Map<Long, Row> expected = new HashMap<>();
         for (int i = 0; i < 500; i++) {
             Row row = row(SCOPE, random.nextBoolean() ? 50 : 50_000);
@@ -114,21 +114,21 @@ class InPlaceImportTest {
         return bytes;
     }
 
-    private InPlaceImport receive(byte[] entry) {
-        InPlaceImport copy = new InPlaceImport(SCOPE, group);
+    private ShardImport receive(byte[] entry) {
+        ShardImport copy = new ShardImport(SCOPE, group);
         copy.append(new UnsafeBuffer(entry), 0, entry.length);
         return copy;
     }
 
-    private InPlaceImport reload(InPlaceImport copy) {
+    private ShardImport reload(ShardImport copy) {
         ByteCursor out = new ByteCursor(new ExpandableArrayBuffer());
         copy.encode(out);
         byte[] saved = out.toArray();
-        return InPlaceImport.decode(new ByteCursor(new UnsafeBuffer(saved), 0, saved.length), SCOPE, group);
+        return ShardImport.decode(new ByteCursor(new UnsafeBuffer(saved), 0, saved.length), SCOPE, group);
     }
 
     /** Ends the stream as a source with these rows and no clients does, and returns whether the copy matches it. */
-    private static boolean isAccepted(InPlaceImport copy, Collection<Row> sourceRows) {
+    private static boolean isAccepted(ShardImport copy, Collection<Row> sourceRows) {
         ShardDigest digest = new ShardDigest();
         sourceRows.forEach(row -> digest.add(COLLECTION, row));
         ChunkRows trailer = new ChunkRows();

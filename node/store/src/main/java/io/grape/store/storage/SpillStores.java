@@ -11,7 +11,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * The stores for the data of migrations in progress. They are ordinary stores without vector columns, so checkpoints,
+ * The stores to which outgoing shards spill their changes during a migration. They are ordinary stores without vector columns, so checkpoints,
  * snapshots and recoveries include them. Their ids count down from -1, to differ from those of collections.
  *
  * <pre>
@@ -24,20 +24,20 @@ import java.util.function.Supplier;
  *
  * <p>Confined to the apply thread, except for {@link #all}.
  */
-public final class StagingStores {
+public final class SpillStores {
     private final Map<Integer, CollectionStore> stores = new ConcurrentSkipListMap<>();
     private final StoreFactory factory;
     private final Supplier<StoreDisposal> disposal;
     private int lastId;
 
     /** Creates an empty set. */
-    public StagingStores(StoreFactory factory, Supplier<StoreDisposal> disposal) {
+    public SpillStores(StoreFactory factory, Supplier<StoreDisposal> disposal) {
         this.factory = factory;
         this.disposal = disposal;
     }
 
-    /** Returns whether a store id belongs to a staging store. */
-    public static boolean isStaging(int storeId) {
+    /** Returns whether a store id belongs to a spill store. */
+    public static boolean isSpill(int storeId) {
         return storeId < 0;
     }
 
@@ -53,7 +53,7 @@ public final class StagingStores {
 
     /** Returns an open store. */
     public CollectionStore get(int id) {
-        return Objects.requireNonNull(stores.get(id), "staging store");
+        return Objects.requireNonNull(stores.get(id), "spill store");
     }
 
     /** Creates an empty store and returns its id. */

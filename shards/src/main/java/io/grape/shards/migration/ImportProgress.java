@@ -7,12 +7,12 @@ package io.grape.shards.migration;
  * @param isIndexing whether the observed replica's indexes are still catching up; not replicated
  * @param receivedCost total {@linkplain MigrationLimits#cost cost} of the rows and deletions received
  */
-public record InPlaceProgress(boolean isPurgePending, boolean isIndexing, long receivedCost) {
+public record ImportProgress(boolean isPurgePending, boolean isIndexing, long receivedCost) {
     /** The state without such a copy. */
-    public static final InPlaceProgress NONE = new InPlaceProgress(false, false, 0);
+    public static final ImportProgress NONE = new ImportProgress(false, false, 0);
 
     /** Returns this state with {@link #isIndexing} set. */
-    public InPlaceProgress indexing() {
-        return new InPlaceProgress(isPurgePending, true, receivedCost);
+    public ImportProgress indexing() {
+        return new ImportProgress(isPurgePending, true, receivedCost);
     }
 }

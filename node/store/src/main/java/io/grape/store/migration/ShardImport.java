@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * Import v1, little-endian
  * size  field         meaning
- *    8  receivedCost  see InPlaceProgress
+ *    8  receivedCost  see ImportProgress
  *    4  isMalformed   1 after an invalid entry
  *  4+n  incomplete    the received part of the next entry
  *  4+n  sealedState   a SealedState, or empty before the end of the final round
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the apply thread.
  */
-public final class InPlaceImport {
+public final class ShardImport {
     private final ShardScope scope;
     private final GroupRows group;
     private final ChunkRows stream = new ChunkRows();
@@ -45,7 +45,7 @@ public final class InPlaceImport {
     private boolean isMalformed;
 
     /** Starts the import of a shard of which the group has no rows. */
-    public InPlaceImport(ShardScope scope, GroupRows group) {
+    public ShardImport(ShardScope scope, GroupRows group) {
         this.scope = scope;
         this.group = group;
     }
@@ -195,8 +195,8 @@ public final class InPlaceImport {
     }
 
     /** Reads the output of {@link #encode}. Does not access the stores. */
-    public static InPlaceImport decode(ByteCursor in, ShardScope scope, GroupRows group) {
-        InPlaceImport copy = new InPlaceImport(scope, group);
+    public static ShardImport decode(ByteCursor in, ShardScope scope, GroupRows group) {
+        ShardImport copy = new ShardImport(scope, group);
         copy.receivedCost = in.getLong();
         copy.isMalformed = in.getInt() != 0;
         byte[] incomplete = in.getBytes();

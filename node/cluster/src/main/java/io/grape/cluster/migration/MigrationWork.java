@@ -1,6 +1,6 @@
 package io.grape.cluster.migration;
 
-import io.grape.shards.migration.InPlaceProgress;
+import io.grape.shards.migration.ImportProgress;
 import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.migration.group.ShardViews;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * This node's background work for one migration. None of it is replicated, and any node can start it again from
  * the replicated state. Confined to the inbound agent's thread.
  */
-final class InPlaceWork implements AutoCloseable {
+final class MigrationWork implements AutoCloseable {
     /** Deleting a row is about as much work as importing this many bytes, which gives batches of 512 rows by default. */
     private static final int CHUNK_BYTES_PER_PURGED_ROW = 64;
 
@@ -32,7 +32,7 @@ final class InPlaceWork implements AutoCloseable {
     private @Nullable PurgeScan purge;
     private long nextPurgeNs;
 
-    InPlaceWork(MigrationTable.Entry entry, MigrationLimits limits) {
+    MigrationWork(MigrationTable.Entry entry, MigrationLimits limits) {
         this.shard = entry.shard();
         this.migrationId = entry.migration().migrationId();
         this.limits = limits;
@@ -54,7 +54,7 @@ final class InPlaceWork implements AutoCloseable {
                 .mapToLong(store -> store.unindexedRows() + store.payloadIndex().pendingRows())
                 .sum();
         ShardViews views = destination.views();
-        InPlaceProgress progress = views.destination().inPlace();
+        ImportProgress progress = views.destination().progress();
         if (progress.receivedCost() == 0
                 || !indexes.shouldWait(backlogRows, group.data().shards().firstRoundBytes(), nowNs)) {
             return destination;
