@@ -94,7 +94,7 @@
         </enum>
         <enum name="PinAction" encodingType="uint8" description="Step in the life of a backup's pin">
             <validValue name="HOLD" description="Pin the group's state, and delay its writes for up to two seconds">0</validValue>
-            <validValue name="RELEASE" description="End the hold, and report whether the group has changed since it began">1</validValue>
+            <validValue name="END_HOLD" description="End the hold, and report whether the group has changed since it began">1</validValue>
             <validValue name="RENEW" description="Keep the pin for another minute">2</validValue>
             <validValue name="UNPIN" description="End the hold and discard the pin">3</validValue>
         </enum>
@@ -1118,7 +1118,7 @@
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
         <field name="pinIndex" id="3" type="int64" description="Log index of the pinned state"/>
         <field name="catalogRevision" id="4" type="int64" description="Catalog revision at that index"/>
-        <field name="isConfirmed" id="5" type="BooleanType" description="Whether the log has no change between the pin and either a RELEASE or this RENEW"/>
+        <field name="isConfirmed" id="5" type="BooleanType" description="Whether the log has no change between the pin and either an END_HOLD or this RENEW"/>
         <data name="shards" id="6" type="varDataEncoding" description="Bitmap of the readable shards at that index, lowest bit first"/>
     </sbe:message>
     <sbe:message name="ExportPinnedRows" id="542" description="An ExportRows that reads a pinned state">

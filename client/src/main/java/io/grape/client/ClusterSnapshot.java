@@ -96,15 +96,15 @@ public final class ClusterSnapshot implements AutoCloseable {
         Map<Integer, CompletableFuture<GroupPin>> renewed =
                 send(router, List.copyOf(commitIndexes.keySet()), PinAction.RENEW);
         pins.putAll(awaitAll(holds));
-        Map<Integer, GroupPin> released = awaitAll(send(router, groups, PinAction.RELEASE));
+        Map<Integer, GroupPin> ended = awaitAll(send(router, groups, PinAction.END_HOLD));
         if (GroupPin.wereCommitted(pins, commitIndexes)) {
             awaitSuccessful(renewed).forEach((groupId, pin) -> {
                 if (pin.isConfirmed()) {
-                    released.put(groupId, pin);
+                    ended.put(groupId, pin);
                 }
             });
         }
-        omittedShards = GroupPin.verify(pins, released, router.table().shardCount());
+        omittedShards = GroupPin.verify(pins, ended, router.table().shardCount());
         renewals.scheduleWithFixedDelay(
                 () -> send(router, groups, PinAction.RENEW), RENEWAL_INTERVAL_S, RENEWAL_INTERVAL_S, TimeUnit.SECONDS);
     }

@@ -184,7 +184,7 @@ class ExpiryAgentTest {
 
         replica.machine.writeHold().expire(nowNs);
         commit(nextRound());
-        assertThat(pin(PinAction.RELEASE)).as("not confirmed").isEqualTo("0: 0 at " + pinIndex);
+        assertThat(pin(PinAction.END_HOLD)).as("not confirmed").isEqualTo("0: 0 at " + pinIndex);
     }
 
     private static Point point(long id, Object until) {

@@ -17,7 +17,7 @@ import org.agrona.DirectBuffer;
  * @param index log index of the pinned state
  * @param catalogRevision revision of the group's catalog at that index
  * @param shards its readable shards at that index
- * @param isConfirmed whether the group was unchanged from that index until a release, or until this renewal
+ * @param isConfirmed whether the group was unchanged from that index until the end of the hold, or until this renewal
  */
 public record GroupPin(long index, long catalogRevision, BitSet shards, boolean isConfirmed) {
     /** Decodes a {@code PinReply}. */
@@ -37,19 +37,19 @@ public record GroupPin(long index, long catalogRevision, BitSet shards, boolean 
      * it is sealed in both, so their rows are equal.
      *
      * @param held the replies to the holds by group id, including the metadata group
-     * @param released the replies to releases or renewals, all of which were sent after every hold was committed
+     * @param ended the replies to {@code END_HOLD} or {@code RENEW}, all of which were sent after every hold was committed
      * @return the groups to read, each with the shards that it must omit
      * @throws GrapeException with {@code COMPACTED} if they do not
      */
     public static Map<Integer, BitSet> verify(
-            Map<Integer, GroupPin> held, Map<Integer, GroupPin> released, int shardCount) {
+            Map<Integer, GroupPin> held, Map<Integer, GroupPin> ended, int shardCount) {
         if (held.values().stream().map(GroupPin::catalogRevision).distinct().count() > 1) {
             throw inconsistent("the groups have different catalogs");
         }
         Map<Integer, BitSet> omitted = new TreeMap<>();
         BitSet covered = new BitSet();
         held.forEach((groupId, pin) -> {
-            GroupPin last = Objects.requireNonNull(released.get(groupId));
+            GroupPin last = Objects.requireNonNull(ended.get(groupId));
             // The pin of the only data group is an instant by itself, within the hold of the metadata group.
             boolean isOnlyDataGroup = held.size() == 2 && !pin.shards().isEmpty();
             if (last.index() != pin.index() || !(last.isConfirmed() || isOnlyDataGroup)) {

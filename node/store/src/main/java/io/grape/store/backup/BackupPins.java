@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The states that backups have pinned in one replica, and the dropped or compacted stores that stay open for them.
  *
+ * <p>{@code HOLD} creates a pin, and makes the leader delay writes. {@code END_HOLD} lets them continue, and the pin stays until
+ * {@code UNPIN}, or for a minute after its last {@code RENEW}. A reply is <em>confirmed</em> if the group did not change between the
+ * {@code HOLD} and either an {@code END_HOLD} or the {@code RENEW} that it answers. Only then is the pinned state consistent with those
+ * of the other groups; see ADR 26.
+ *
  * <p>Every replica applies the same {@code ChangePin} entries, so a backup can continue on a new leader. Pins are
  * nevertheless not replicated state: they affect no other entry, are in no checkpoint, and may be discarded at any time.
  *
@@ -34,7 +39,7 @@ public final class BackupPins {
 
     private static final class Pin {
         final PinnedState state;
-        boolean isConfirmed;
+        boolean wasUnchangedDuringHold;
         boolean isRenewed;
         long renewedNs;
 
@@ -72,19 +77,21 @@ public final class BackupPins {
             return;
         }
         pin.isRenewed = true;
-        // A repeated release may follow later writes, which do not undo the first one's result.
-        pin.isConfirmed |= action == PinAction.RELEASE && version.equals(pin.state.version());
+        PinnedState.Version pinned = pin.state.version();
+        boolean isUnchanged = version.equals(pinned);
+        // A repeated END_HOLD may follow later writes, which do not undo the first one's result.
+        pin.wasUnchangedDuringHold |= action == PinAction.END_HOLD && isUnchanged;
         if (action == PinAction.UNPIN) {
             removeIf(pin::equals);
         }
-        PinnedState.Version pinned = pin.state.version();
+        boolean isConfirmed = pin.wasUnchangedDuringHold || (action == PinAction.RENEW && isUnchanged);
         replies.pinned(
                 request.sessionId(),
                 request.correlationId(),
                 pin.state.index(),
                 pinned.catalogRevision(),
                 pinned.shards(),
-                pin.isConfirmed || (action == PinAction.RENEW && version.equals(pinned)));
+                isConfirmed);
     }
 
     private static GrapeException full() {

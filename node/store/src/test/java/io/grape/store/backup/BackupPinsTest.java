@@ -47,14 +47,14 @@ class BackupPinsTest {
         assertThat(apply(1, PinAction.HOLD)).isEqualTo("0: 0 at 3");
         apply(2, PinAction.HOLD);
         group.apply(requests.timeAdvance(1, 1000));
-        assertThat(apply(1, PinAction.RELEASE)).isEqualTo("0: 1 at 3");
+        assertThat(apply(1, PinAction.END_HOLD)).isEqualTo("0: 1 at 3");
 
         // As proposed by a new leader, or after the hold has expired.
         assertThat(group.apply(requests.delete(1, 3, 1, 7))).isEqualTo("3: 1 at 7");
 
         assertThat(apply(2, PinAction.HOLD)).isEqualTo("0: 0 at 4");
-        assertThat(apply(2, PinAction.RELEASE)).isEqualTo("0: 0 at 4");
-        assertThat(apply(1, PinAction.RELEASE)).isEqualTo("0: 1 at 3");
+        assertThat(apply(2, PinAction.END_HOLD)).isEqualTo("0: 0 at 4");
+        assertThat(apply(1, PinAction.END_HOLD)).isEqualTo("0: 1 at 3");
         assertThat(pins.find(2, 8)).isNull();
     }
 
@@ -64,7 +64,7 @@ class BackupPinsTest {
         assertThat(apply(1, PinAction.RENEW)).isEqualTo("0: 1 at 3");
         group.apply(requests.delete(1, 3, 1, 7));
         assertThat(apply(1, PinAction.RENEW)).isEqualTo("0: 0 at 3");
-        assertThat(apply(1, PinAction.RELEASE)).isEqualTo("0: 0 at 3");
+        assertThat(apply(1, PinAction.END_HOLD)).isEqualTo("0: 0 at 3");
     }
 
     @Test
