@@ -113,7 +113,16 @@ class StageCodecTest {
     @Test
     void hitKeepsOnlySelectedVectorsAndCountsAllOfThem() {
         assertThat(HIT.toHit(VectorSelector.of("s")).vectors()).containsOnlyKeys("s");
-        assertThat(HIT.sizeBytes()).isEqualTo(7 * 64 + 7 + 2 + 8 + 8 + 20 + 64 + 2);
+
+        int object = 64;
+        int hit = 2 * object + HIT.payload().length;
+        int shardKey = object + ShardKey.of("a").toBytes().length;
+        int groupKeys = 2 * object + "k".length() + "4".length();
+        int dense = object + 2 * Float.BYTES;
+        int sparse = object + Integer.BYTES + Float.BYTES;
+        int rowHeader = 16;
+        int multi = object + rowHeader + Float.BYTES;
+        assertThat(HIT.sizeBytes()).isEqualTo(hit + shardKey + groupKeys + dense + sparse + multi);
     }
 
     @Test

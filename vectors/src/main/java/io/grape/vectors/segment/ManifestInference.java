@@ -1,5 +1,10 @@
 package io.grape.vectors.segment;
 
+import static io.grape.vectors.segment.SegmentLayout.CHECK_WORDS;
+import static io.grape.vectors.segment.SegmentLayout.DELETIONS;
+import static io.grape.vectors.segment.SegmentLayout.REVISIONS;
+import static io.grape.vectors.segment.SegmentLayout.ROWS;
+
 import io.grape.vectors.model.Column;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -44,11 +49,11 @@ public final class ManifestInference {
         StoreManifest.Sizes sizes = known.sizes();
         try (var rows = new SalvagedSeries(directory, SegmentLayout.ofRows(sizes));
                 var revisions = new SalvagedSeries(directory, SegmentLayout.ofRevisions(sizes))) {
-            int rowCount = rows.countRecords(0, known.counts().rows());
-            int deletions = rows.countRecords(1, known.counts().deletions());
-            int revisionCount = revisions.countRecords(0, known.counts().revisions());
-            long sequence = Math.max(lastSequence(rows, 0, rowCount), lastSequence(rows, 1, deletions));
-            sequence = Math.max(sequence, lastSequence(revisions, 0, revisionCount));
+            int rowCount = rows.countRecords(ROWS, known.counts().rows());
+            int deletions = rows.countRecords(DELETIONS, known.counts().deletions());
+            int revisionCount = revisions.countRecords(REVISIONS, known.counts().revisions());
+            long sequence = Math.max(lastSequence(rows, ROWS, rowCount), lastSequence(rows, DELETIONS, deletions));
+            sequence = Math.max(sequence, lastSequence(revisions, REVISIONS, revisionCount));
             List<StoreManifest.ColumnState> states = columns.stream()
                     .map(column -> known.columns().stream()
                             .filter(state -> state.column().equals(column))
@@ -80,7 +85,7 @@ public final class ManifestInference {
         try (var files = new SalvagedSeries(directory, SegmentLayout.ofVectors(sizes, column))) {
             long slots = Math.min(rowCount, files.capacity());
             for (int slot = 0; slot < slots; slot++) {
-                long word = files.words(0, slot, 1)[0];
+                long word = files.words(CHECK_WORDS, slot, 1)[0];
                 for (int row = slot; row < rowCount && word != 0 && word != DenseVectors.ABSENT; row++) {
                     if (word == DenseVectors.checkWord(row, (int) word)) {
                         return row - slot;

@@ -18,6 +18,14 @@ import io.grape.vectors.model.Column;
  * @param secondWidth entry size of the second array, or 0 if there is none
  */
 record SegmentLayout(String name, int minCapacity, int maxCapacity, int firstWidth, int secondWidth) {
+    // The positions of the arrays within the files of each kind.
+    static final int ROWS = 0;
+    static final int DELETIONS = 1;
+    static final int REVISIONS = 0;
+    static final int BLOB_WORDS = 0;
+    static final int CHECK_WORDS = 0;
+    static final int VECTORS = 1;
+
     /** Maximum size of the vectors in a file, as a multiple of the size of a payload file. */
     private static final int EXTENTS_PER_SEGMENT = 4;
 

@@ -1,5 +1,12 @@
 package io.grape.vectors.segment;
 
+import static io.grape.vectors.segment.SegmentLayout.BLOB_WORDS;
+import static io.grape.vectors.segment.SegmentLayout.CHECK_WORDS;
+import static io.grape.vectors.segment.SegmentLayout.DELETIONS;
+import static io.grape.vectors.segment.SegmentLayout.REVISIONS;
+import static io.grape.vectors.segment.SegmentLayout.ROWS;
+import static io.grape.vectors.segment.SegmentLayout.VECTORS;
+
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import java.nio.file.Path;
@@ -71,7 +78,7 @@ public final class StoreSalvage implements AutoCloseable {
         Int2IntHashMap latestRevisions = new Int2IntHashMap(NO_REVISION);
         int lostRevisions = 0;
         for (int i = 0; i < counts.revisions(); i++) {
-            long[] revision = revisions.record(0, i);
+            long[] revision = revisions.record(REVISIONS, i);
             if (revision == null) {
                 lostRevisions++;
             } else {
@@ -82,9 +89,9 @@ public final class StoreSalvage implements AutoCloseable {
         int damagedPoints = 0;
         int lostRows = 0;
         for (int row = deleted.nextClearBit(0); row < counts.rows(); row = deleted.nextClearBit(row + 1)) {
-            long[] record = rows.record(0, row);
+            long[] record = rows.record(ROWS, row);
             int revision = latestRevisions.get(row);
-            long[] latest = revision == NO_REVISION ? record : revisions.record(0, revision);
+            long[] latest = revision == NO_REVISION ? record : revisions.record(REVISIONS, revision);
             if (record == null || latest == null) {
                 lostRows++;
             } else {
@@ -102,14 +109,14 @@ public final class StoreSalvage implements AutoCloseable {
         Row point = new Row();
         long max = 0;
         for (int i = 0; i < manifest.counts().rows(); i++) {
-            long[] record = rows.record(0, i);
+            long[] record = rows.record(ROWS, i);
             if (record != null) {
                 max = Math.max(max, function.applyAsLong(identify(record, record, point)));
             }
         }
         for (int i = 0; i < manifest.counts().revisions(); i++) {
-            long[] revision = revisions.record(0, i);
-            long[] record = revision == null ? null : rows.record(0, (int) revision[StoreFiles.ROW]);
+            long[] revision = revisions.record(REVISIONS, i);
+            long[] record = revision == null ? null : rows.record(ROWS, (int) revision[StoreFiles.ROW]);
             if (revision != null && record != null) {
                 max = Math.max(max, function.applyAsLong(identify(record, revision, point)));
             }
@@ -120,14 +127,14 @@ public final class StoreSalvage implements AutoCloseable {
     private BitSet findDeletedRows() {
         BitSet deleted = new BitSet();
         for (int i = 0; i < manifest.counts().deletions(); i++) {
-            long[] deletion = rows.record(1, i);
+            long[] deletion = rows.record(DELETIONS, i);
             if (deletion != null) {
                 deleted.set((int) deletion[StoreFiles.ROW]);
             }
         }
         // A row that has a successor is deleted, even if the record of that is lost.
         for (int i = 0; i < manifest.counts().rows(); i++) {
-            long[] record = rows.record(0, i);
+            long[] record = rows.record(ROWS, i);
             if (record != null && (int) record[StoreFiles.PREVIOUS_ROW] >= 0) {
                 deleted.set((int) record[StoreFiles.PREVIOUS_ROW]);
             }
@@ -161,7 +168,7 @@ public final class StoreSalvage implements AutoCloseable {
     /** Returns whether the value was added to the point or is known not to exist. */
     private boolean readBlob(long[] record, int columnId, Row point) {
         for (long position = record[StoreFiles.BLOB_START]; position < record[StoreFiles.BLOB_END]; ) {
-            long[] header = blobs.words(0, position, BlobLog.HEADER_WORDS);
+            long[] header = blobs.words(BLOB_WORDS, position, BlobLog.HEADER_WORDS);
             int length = (int) header[0];
             int checksum = (int) header[1];
             if (header[1] == 0 || header[1] != BlobLog.checkWord(position, header[0], checksum)) {
@@ -169,7 +176,7 @@ public final class StoreSalvage implements AutoCloseable {
             }
             if ((int) (header[0] >> Integer.SIZE) == columnId) {
                 int start = point.reserve(length);
-                blobs.read(0, position + BlobLog.HEADER_WORDS, point.array(), start, length);
+                blobs.read(BLOB_WORDS, position + BlobLog.HEADER_WORDS, point.array(), start, length);
                 return point.accept(columnId, length, checksum);
             }
             position += BlobLog.wordsFor(length);
@@ -179,12 +186,12 @@ public final class StoreSalvage implements AutoCloseable {
 
     /** Returns the same as {@link #readBlob}. */
     private static boolean readDense(SalvagedSeries files, Column column, int slot, Row point) {
-        long checkWord = files.words(0, slot, 1)[0];
+        long checkWord = files.words(CHECK_WORDS, slot, 1)[0];
         if (Long.bitCount(checkWord ^ DenseVectors.ABSENT) <= 1) {
             return true;
         }
         int start = point.reserve(column.vectorBytes());
-        files.read(1, slot, point.array(), start, column.vectorBytes());
+        files.read(VECTORS, slot, point.array(), start, column.vectorBytes());
         return point.accept(column.id(), column.vectorBytes(), (int) checkWord);
     }
 

@@ -44,32 +44,43 @@ public final class BlockChecksums {
      * @param throttle called with the size of each block read; may sleep
      */
     int[][] compute(StoreImage image, @Nullable StoreSection previous, MismatchHandler handler, IntConsumer throttle) {
-        StoreImage before = previous == null ? null : new StoreImage(image.directory(), previous.manifest());
+        Previous earlier = previous == null
+                ? null
+                : new Previous(new StoreImage(image.directory(), previous.manifest()), previous);
         int[][] checksums = new int[image.fileCount()][];
         try (ImageVerifier verifier = new ImageVerifier(image, handler)) {
             for (int file = 0; file < checksums.length; file++) {
-                long bytes = image.fileBytes(file);
-                if (previous != null && before != null && image.isUnchangedSince(before, file, 0, bytes)) {
-                    checksums[file] = previous.checksums()[image.indexIn(before, file)];
+                checksums[file] =
+                        earlier != null && image.isUnchangedSince(earlier.image(), file, 0, image.fileBytes(file))
+                                ? earlier.checksumsOf(image, file)
+                                : computeFile(image, file, earlier, verifier, throttle);
+            }
+        }
+        return checksums;
+    }
+
+    /** The same store in the previous checkpoint, whose files may have other numbers. */
+    private record Previous(StoreImage image, StoreSection section) {
+        int[] checksumsOf(StoreImage current, int file) {
+            return section.checksums()[current.indexIn(image, file)];
+        }
+    }
+
+    private int[] computeFile(
+            StoreImage image, int file, @Nullable Previous earlier, ImageVerifier verifier, IntConsumer throttle) {
+        long bytes = image.fileBytes(file);
+        int[] checksums = new int[StoreSection.blockCount(bytes)];
+        try (ImageReader openFile = image.open(file)) {
+            for (int i = 0; i < checksums.length; i++) {
+                int length = length(bytes, i);
+                if (earlier != null && image.isUnchangedSince(earlier.image(), file, offset(i), length)) {
+                    checksums[i] = earlier.checksumsOf(image, file)[i];
                     continue;
                 }
-                checksums[file] = new int[StoreSection.blockCount(bytes)];
-                try (ImageReader openFile = image.open(file)) {
-                    for (int i = 0; i < checksums[file].length; i++) {
-                        if (previous != null
-                                && before != null
-                                && image.isUnchangedSince(before, file, offset(i), length(bytes, i))) {
-                            checksums[file][i] = previous.checksums()[image.indexIn(before, file)][i];
-                        } else {
-                            checksums[file][i] = read(openFile, bytes, i);
-                            if (verifier.verify(file, offset(i), length(bytes, i))
-                                    == ImageVerifier.Result.DAMAGED_VALUE) {
-                                checksums[file][i] = StoreSection.DAMAGED_BLOCK;
-                            }
-                            throttle.accept(image.isUnused(file, offset(i), length(bytes, i)) ? 0 : length(bytes, i));
-                        }
-                    }
-                }
+                int checksum = read(openFile, bytes, i);
+                boolean isDamaged = verifier.verify(file, offset(i), length) == ImageVerifier.Result.DAMAGED_VALUE;
+                checksums[i] = isDamaged ? StoreSection.DAMAGED_BLOCK : checksum;
+                throttle.accept(image.isUnused(file, offset(i), length) ? 0 : length);
             }
         }
         return checksums;
