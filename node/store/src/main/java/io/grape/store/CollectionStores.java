@@ -3,7 +3,6 @@ package io.grape.store;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.CpuAffinity;
-import io.grape.platform.JoinableTask;
 import io.grape.platform.file.DurableFile;
 import io.grape.query.index.PayloadIndexer;
 import io.grape.query.index.StoreIndex;
@@ -33,50 +32,33 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.concurrent.Agent;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates and opens collection stores, with one directory per collection and group.
  *
- * <p>Startup work that the first searches do not need runs sequentially on a background thread. That thread opens or
- * rebuilds the id maps of existing stores. If no store exists, it loads the id map's classes instead, so that the
- * first collection does not stall the apply thread. This takes
- * seconds, so stores opened later (by snapshot installation or compaction) load their id maps on a separate thread.
- *
- * <p>Call {@link #start} and {@link #factoryFor} before the node runs. A factory is confined to its group's apply thread.
+ *  <p>Call {@link #start} and {@link #factoryFor} before the node runs. A factory is confined to its group's apply thread.
  * {@link #open} is thread-safe.
  */
 public final class CollectionStores implements StoreOpener, AutoCloseable {
-    private static final long STARTUP_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final int CLOSE_TIMEOUT_SECONDS = 30;
-
-    private static final Logger LOG = LoggerFactory.getLogger(CollectionStores.class);
 
     private final Path directory;
     private final long budgetBytes;
     private final NodeBudget nodeBudget;
-    private final ThreadPoolExecutor startupExecutor = newSerialExecutor("grape-background");
-    private final ThreadPoolExecutor idMapExecutor = newSerialExecutor("grape-id-maps");
+    private final StoreStartup startup;
+
     private final ThreadPoolExecutor pageExecutor;
     private final IndexSettings indexSettings;
     private final IndexingBackpressure backpressure;
     private final IndexBuilder builder;
     private final PayloadIndexer payloadIndexer;
     private final Map<Path, Quarantine> quarantines = new ConcurrentHashMap<>();
-    private final JoinableTask<Boolean> classLoading;
-    private volatile boolean recovered;
-    private volatile boolean running;
-    private volatile boolean closing;
 
     /**
      * @param budgetBytes off-heap limit for one collection in one group
@@ -107,28 +89,12 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
                 new LinkedBlockingQueue<>(),
                 CpuAffinity.unboundThreads("grape-pages"),
                 new ThreadPoolExecutor.DiscardPolicy());
-        this.classLoading = new JoinableTask<>(this::loadClasses);
-    }
-
-    /** Creates a single-threaded executor whose thread exits when idle. */
-    private static ThreadPoolExecutor newSerialExecutor(String name) {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), CpuAffinity.unboundThreads(name));
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
+        this.startup = new StoreStartup(directory);
     }
 
     /** Prepares the root directory. Must be called before any store is opened. */
     public void start() {
-        try {
-            DurableFile.createDirectories(directory);
-        } catch (IOException ex) {
-            throw new FaultException(
-                    FaultException.Severity.FAIL_NODE,
-                    ErrorCode.IO_FAILURE,
-                    "cannot create directory " + directory + ": " + ex,
-                    ex);
-        }
+        createDirectory(directory);
         nodeBudget.disk().refresh();
         IdMap.registerShutdownHook();
         var _ = Kernels.startProbe();
@@ -141,10 +107,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
      * @param finalTask task to run after all other startup work
      */
     public void startBackgroundTasks(Runnable finalTask) {
-        running = true;
-        startupExecutor.execute(unlessClosing(classLoading));
-        startupExecutor.execute(builder::resume);
-        startupExecutor.execute(unlessClosing(finalTask));
+        startup.start(builder::resume, finalTask);
     }
 
     /** Starts preparing the collections for searches, and returns a thread-safe readiness check. */
@@ -153,78 +116,21 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         return builder::isReadyForSearches;
     }
 
-    private Runnable unlessClosing(Runnable task) {
-        return () -> {
-            if (!closing) {
-                task.run();
-            }
-        };
-    }
-
     /** Cancels startup work and waits for other background tasks, so that the stores can be closed safely. */
     @Override
     public void close() {
-        closing = true;
+        startup.cancel();
         pageExecutor.shutdown();
         payloadIndexer.close();
-        shutdownAndAwait(startupExecutor);
-        shutdownAndAwait(idMapExecutor);
-    }
-
-    private void shutdownAndAwait(ThreadPoolExecutor executor) {
-        executor.shutdown();
-        try {
-            if (!executor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn(
-                        "Background store tasks still running after {} s: directory={}",
-                        CLOSE_TIMEOUT_SECONDS,
-                        directory);
-            }
-        } catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Loads the id map's classes, unless opening an existing store has done so. Returns whether it did. */
-    private boolean loadClasses() {
-        if (recovered) {
-            return false;
-        }
-        IdMap.loadClasses();
-        return true;
-    }
-
-    /** Delays background work so that it does not compete with the first requests after a restart. */
-    private static void delayStartupTasks() {
-        LockSupport.parkNanos(STARTUP_DELAY_NS);
-    }
-
-    private void awaitClasses() {
-        try {
-            classLoading.join();
-        } catch (CompletionException ex) {
-            throw new FaultException(
-                    FaultException.Severity.FAIL_NODE,
-                    ErrorCode.IO_FAILURE,
-                    "cannot create a store in " + directory + ": " + ex.getCause(),
-                    ex.getCause());
-        }
+        startup.awaitTermination();
     }
 
     /** Creates the group's directory and returns a factory for its stores. */
     public StoreFactory factoryFor(int groupId) {
         Path groupDirectory = directory.resolve(Integer.toString(groupId));
-        try {
-            DurableFile.createDirectories(groupDirectory);
-        } catch (IOException ex) {
-            throw new FaultException(
-                    FaultException.Severity.FAIL_NODE,
-                    ErrorCode.IO_FAILURE,
-                    "cannot create directory " + groupDirectory + ": " + ex,
-                    ex);
-        }
+        createDirectory(groupDirectory);
         return (collectionId, columns) -> {
-            awaitClasses();
+            startup.awaitClasses();
             Path path = groupDirectory.resolve(Integer.toString(collectionId));
             PointStoreConfig config = config(path, collectionId, columns);
             // The manifest is saved by the group's checkpoints, so creating a store syncs nothing.
@@ -277,12 +183,21 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     @Override
     public CollectionStore open(Path path, StoreSection section) {
         PointStoreConfig config = config(path, section.collectionId(), List.of());
-        if (!recovered && !running) {
-            startupExecutor.execute(CollectionStores::delayStartupTasks);
-        }
-        recovered = true;
-        VectorCollection collection = VectorCollection.open(
-                config, indexSettings.toConfig(), section.manifest(), running ? idMapExecutor : startupExecutor);
+
+        VectorCollection collection =
+                VectorCollection.open(config, indexSettings.toConfig(), section.manifest(), startup.executorForIdMap());
         return register(path, section.collectionId(), collection);
+    }
+
+    private static void createDirectory(Path path) {
+        try {
+            DurableFile.createDirectories(path);
+        } catch (IOException ex) {
+            throw new FaultException(
+                    FaultException.Severity.FAIL_NODE,
+                    ErrorCode.IO_FAILURE,
+                    "cannot create directory " + path + ": " + ex,
+                    ex);
+        }
     }
 }
