@@ -78,6 +78,7 @@ public final class DriverHandle implements AutoCloseable {
     private final Path directory;
     private final WakeableIdleStrategy idle;
     private final @Nullable DriverSelector selector;
+    private final @Nullable DriverEndpoints endpoints;
     private final ResolverIdleController resolver;
     private final RingBuffer toDriverBuffer;
     private final Hooks hooks;
@@ -109,13 +110,18 @@ public final class DriverHandle implements AutoCloseable {
         static final Clocks SYSTEM = new Clocks(SystemNanoClock.INSTANCE, SystemEpochClock.INSTANCE);
     }
 
-    /** The idle strategies of the driver's threads. */
+    /** The idle strategies of the driver's threads, and the endpoints whose sockets end a wait on the selector. */
     private record IdleStrategies(
-            WakeableIdleStrategy idle, @Nullable DriverSelector selector, ResolverIdleController resolver) {
+            WakeableIdleStrategy idle,
+            @Nullable DriverSelector selector,
+            @Nullable DriverEndpoints endpoints,
+            ResolverIdleController resolver) {
         static IdleStrategies of(DriverConfig config, @Nullable DriverSelector selector) {
             WakeableIdleStrategy idle =
                     new WakeableIdleStrategy(config.idleMode(), WakeableIdleStrategy.POLLING_PARK_NS, selector);
-            return new IdleStrategies(idle, selector, new ResolverIdleController(config.threadingMode(), idle));
+            DriverEndpoints endpoints = selector == null ? null : new DriverEndpoints(selector);
+            return new IdleStrategies(
+                    idle, selector, endpoints, new ResolverIdleController(config.threadingMode(), idle));
         }
     }
 
@@ -139,6 +145,7 @@ public final class DriverHandle implements AutoCloseable {
                 () -> counters.getCounterValue(SystemCounterDescriptor.BYTES_CURRENTLY_MAPPED.id()));
         this.localConnections = new LocalConnections(this, counters);
         this.selector = idleStrategies.selector();
+        this.endpoints = idleStrategies.endpoints();
         this.resolver = idleStrategies.resolver();
         this.toDriverBuffer = aeron.context().toDriverBuffer();
         this.invoker = driver == null ? null : driver.sharedAgentInvoker();
@@ -287,7 +294,7 @@ public final class DriverHandle implements AutoCloseable {
     }
 
     private static MediaDriver launch(DriverConfig config, Path directory, IdleStrategies idleStrategies, Hooks hooks) {
-        DriverSelector selector = idleStrategies.selector();
+        DriverEndpoints endpoints = idleStrategies.endpoints();
         MediaDriver.Context context = configureBuffers(new MediaDriver.Context(), config.socketBufferLength())
                 .aeronDirectoryName(directory.toString())
                 .dirDeleteOnStart(true)
@@ -301,7 +308,7 @@ public final class DriverHandle implements AutoCloseable {
                 .lowStorageWarningThreshold(0)
                 .threadingMode(threadingMode(config.threadingMode()))
                 .sharedIdleStrategy(
-                        selector == null ? idleStrategies.idle() : selector.withBatchFlush(idleStrategies.idle()))
+                        endpoints == null ? idleStrategies.idle() : endpoints.withBatchFlush(idleStrategies.idle()))
                 .conductorIdleStrategy(IdleMode.BACKOFF.newStrategy())
                 .asyncExecutorIdleStrategy(idleStrategies.resolver().idle())
                 .senderIdleStrategy(config.idleMode().newStrategy())
@@ -310,14 +317,14 @@ public final class DriverHandle implements AutoCloseable {
         context.nanoClock(hooks.clocks().monotonic()).epochClock(hooks.clocks().wall());
         ClientLivenessMonitor.install(context);
         PacedRetransmitFlowControl.install(context);
-        if (selector == null) {
+        if (endpoints == null) {
             hooks.portTracker().install(context);
             context.receiveChannelEndpointSupplier((channel, dispatcher, status, driver) ->
                     new ListeningEndpoint(hooks.ports(), channel, dispatcher, status, driver));
             SharedPorts.install(
                     context, (channel, status, driver) -> new ResponseEndpoint(hooks.ports(), channel, status, driver));
         } else {
-            selector.install(context, hooks.portTracker(), hooks.ports());
+            endpoints.install(context, hooks.portTracker(), hooks.ports());
         }
         try {
             return MediaDriver.launch(context);
@@ -516,7 +523,7 @@ public final class DriverHandle implements AutoCloseable {
             return host == null ? 0 : runLocalConductor(host);
         }
         int workCount = aeron.conductorAgentInvoker().invoke();
-        workCount += selector == null ? driverInvoker.invoke() : invokeBurst(driverInvoker, selector);
+        workCount += endpoints == null ? driverInvoker.invoke() : invokeBurst(driverInvoker, endpoints);
         // After a timeout, the client conductor closes the client and unmaps the command buffer.
         if (!aeron.isClosed()) {
             resolver.onCommandsRead(toDriverBuffer.consumerPosition());
@@ -537,14 +544,14 @@ public final class DriverHandle implements AutoCloseable {
      * a few per poll would cause many small journal writes and syncs.
      */
     @HotPath
-    private static int invokeBurst(AgentInvoker driver, DriverSelector selector) {
-        long limit = selector.receivedBytes() + MAX_BURST_BYTES;
+    private static int invokeBurst(AgentInvoker driver, DriverEndpoints endpoints) {
+        long limit = endpoints.receivedBytes() + MAX_BURST_BYTES;
         int workCount = 0;
         for (int cycle = 0; cycle < MAX_BURST_CYCLES; cycle++) {
-            long bytesBefore = selector.receivedBytes();
+            long bytesBefore = endpoints.receivedBytes();
             workCount += driver.invoke();
-            boolean hasPendingBatch = selector.onDutyCycleEnd();
-            if (selector.receivedBytes() >= limit || (selector.receivedBytes() == bytesBefore && !hasPendingBatch)) {
+            boolean hasPendingBatch = endpoints.onDutyCycleEnd();
+            if (endpoints.receivedBytes() >= limit || (endpoints.receivedBytes() == bytesBefore && !hasPendingBatch)) {
                 break;
             }
         }

@@ -1,38 +1,17 @@
 package io.grape.transport.driver;
 
-import io.aeron.CommonContext;
-import io.aeron.driver.DataPacketDispatcher;
-import io.aeron.driver.MediaDriver;
-import io.aeron.driver.media.ImageConnection;
-import io.aeron.driver.media.UdpChannel;
-import io.aeron.protocol.StatusMessageFlyweight;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.StandardProtocolFamily;
-import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.Pipe;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import org.agrona.CloseHelper;
-import org.agrona.SystemUtil;
-import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.status.AtomicCounter;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Blocks the thread that runs the media driver until a driver socket is readable, another thread wakes it, or a
@@ -42,20 +21,9 @@ import org.slf4j.LoggerFactory;
  * register sockets or wake it. Close the selector only after that thread has stopped and the driver is closed.
  */
 final class DriverSelector implements AutoCloseable {
-    /**
-     * Number of datagrams on a socket before a {@link DatagramReader} or {@link DatagramBatch} is created, so that
-     * startup and short-lived clients avoid the cost of native linking.
-     */
-    private static final int NATIVE_IO_THRESHOLD = 200;
-
-    private static final Logger LOG = LoggerFactory.getLogger(DriverSelector.class);
-
     private final Selector selector;
     private final WakeupPipe wakeupPipe;
     private final Consumer<SelectionKey> onReady = this::onReady;
-    private final List<DatagramBatch> batches = new ArrayList<>();
-    private long receivedBytes;
-    private boolean isSendingResponse;
 
     private DriverSelector(Selector selector, WakeupPipe wakeupPipe) {
         this.selector = selector;
@@ -78,19 +46,8 @@ final class DriverSelector implements AutoCloseable {
         }
     }
 
-    /** Configures a driver to register its sockets with this selector. Must be called before the driver is launched. */
-    void install(MediaDriver.Context context, PortUnreachableTracker portTracker, SharedPorts ports) {
-        context.receiveChannelEndpointSupplier((channel, dispatcher, status, driverContext) ->
-                        new ReceiveEndpoint(ports, channel, dispatcher, status, driverContext))
-                .sendChannelEndpointSupplier((channel, status, driverContext) ->
-                        new SendEndpoint(portTracker, channel, status, driverContext));
-        SharedPorts.install(
-                context,
-                (channel, status, driverContext) ->
-                        new BatchingResponseEndpoint(ports, channel, status, driverContext));
-    }
-
-    private void register(DatagramChannel channel) {
+    /** Makes a readable socket end the wait. */
+    void register(DatagramChannel channel) {
         try {
             channel.register(selector, SelectionKey.OP_READ);
         } catch (ClosedChannelException e) {
@@ -124,47 +81,6 @@ final class DriverSelector implements AutoCloseable {
         }
     }
 
-    /** Returns the total bytes received, except control frames on receive sockets. Driver thread only. */
-    @HotPath
-    long receivedBytes() {
-        return receivedBytes;
-    }
-
-    /**
-     * Flushes datagram batches that have stopped growing. The driver thread must call this after each duty cycle.
-     *
-     * @return whether any batch was deferred to the next duty cycle, or a long response is being sent
-     */
-    @HotPath
-    boolean onDutyCycleEnd() {
-        boolean hasPendingBatch = isSendingResponse;
-        isSendingResponse = false;
-        for (int i = 0; i < batches.size(); i++) {
-            hasPendingBatch |= batches.get(i).onDutyCycleEnd();
-        }
-        return hasPendingBatch;
-    }
-
-    /** Wraps the idle strategy of a shared-mode driver so that {@link #onDutyCycleEnd} runs after each duty cycle. */
-    IdleStrategy withBatchFlush(IdleStrategy idle) {
-        return new IdleStrategy() {
-            @Override
-            public void idle(int workCount) {
-                idle.idle(onDutyCycleEnd() ? 1 : workCount);
-            }
-
-            @Override
-            public void idle() {
-                idle(0);
-            }
-
-            @Override
-            public void reset() {
-                idle.reset();
-            }
-        };
-    }
-
     /** Ends the current wait, or the next one if none is in progress. */
     @HotPath
     void wake() {
@@ -189,217 +105,6 @@ final class DriverSelector implements AutoCloseable {
             selector.close();
         } catch (IOException e) {
             throw fault("close failed", e);
-        }
-    }
-
-    /** Receive channel endpoint that adds NAK backoff and allocation-free reads. */
-    private final class ReceiveEndpoint extends ListeningEndpoint {
-        private final NakBackoff nakBackoff = new NakBackoff();
-        private final NanoClock clock;
-        private volatile @Nullable DatagramReader reader;
-        private long datagramCount;
-
-        ReceiveEndpoint(
-                SharedPorts ports,
-                UdpChannel channel,
-                DataPacketDispatcher dispatcher,
-                AtomicCounter statusIndicator,
-                MediaDriver.Context context) {
-            super(ports, channel, dispatcher, statusIndicator, context);
-            this.clock = context.nanoClock();
-        }
-
-        @Override
-        @HotPath
-        public void sendNakMessage(
-                ImageConnection[] senders, int sessionId, int streamId, int termId, int termOffset, int length) {
-            if (nakBackoff.tryAcquire(sessionId, streamId, termId, termOffset, clock.nanoTime())) {
-                super.sendNakMessage(senders, sessionId, streamId, termId, termOffset, length);
-            }
-        }
-
-        @Override
-        public void openChannel() {
-            super.openChannel();
-            register(receiveDatagramChannel());
-        }
-
-        @Override
-        @HotPath
-        public @Nullable InetSocketAddress read(ByteBuffer buffer) {
-            InetSocketAddress sourceAddress = readSocket(buffer);
-            if (sourceAddress != null) {
-                // The heartbeats of many clients would never let a burst end.
-                receivedBytes += buffer.position() > StatusMessageFlyweight.HEADER_LENGTH ? buffer.position() : 0;
-                if (++datagramCount == NATIVE_IO_THRESHOLD) {
-                    createReaderAsync();
-                }
-            }
-            return sourceAddress;
-        }
-
-        @HotPath
-        private @Nullable InetSocketAddress readSocket(ByteBuffer buffer) {
-            DatagramReader nativeReader = reader;
-            if (nativeReader == null || !receiveDatagramChannel().isOpen()) {
-                return super.read(buffer);
-            }
-            InetSocketAddress sourceAddress = nativeReader.receive(buffer);
-            return nativeReader.isErrorCheckDue() ? super.read(buffer) : sourceAddress;
-        }
-
-        private void createReaderAsync() {
-            if (udpChannel().protocolFamily() == StandardProtocolFamily.INET && DatagramReader.isAvailable()) {
-                Thread.ofPlatform().daemon().name("grape-link-recvfrom").start(this::createReader);
-            }
-        }
-
-        private void createReader() {
-            try {
-                reader = DatagramReader.of(receiveDatagramChannel());
-            } catch (ReflectiveOperationException e) {
-                LOG.info("Native recvfrom unavailable, falling back to DatagramChannel: {}", e.toString());
-            }
-        }
-    }
-
-    /** Sends datagrams individually, and through a {@link DatagramBatch} once enough of them could have used one. */
-    private final class LazyBatch {
-        private final ToIntFunction<ByteBuffer> sender;
-        private final Supplier<@Nullable DatagramChannel> socket;
-        private final Supplier<@Nullable InetSocketAddress> destination;
-        private final int mtuLength;
-        private volatile @Nullable SegmentOffload offload;
-        private @Nullable DatagramBatch batch;
-        private long batchableDatagrams;
-
-        LazyBatch(
-                ToIntFunction<ByteBuffer> sender,
-                Supplier<@Nullable DatagramChannel> socket,
-                Supplier<@Nullable InetSocketAddress> destination,
-                int mtuLength) {
-            this.sender = sender;
-            this.socket = socket;
-            this.destination = destination;
-            this.mtuLength = mtuLength;
-        }
-
-        @HotPath
-        int send(ByteBuffer datagram) {
-            if (batch != null) {
-                return batch.send(datagram);
-            }
-            if (DatagramBatch.canStartBatch(datagram.remaining(), mtuLength)
-                    && ++batchableDatagrams >= NATIVE_IO_THRESHOLD) {
-                tryEnableBatching();
-            }
-            return sender.applyAsInt(datagram);
-        }
-
-        @HotPath
-        boolean flush() {
-            return batch == null || batch.flush();
-        }
-
-        private void tryEnableBatching() {
-            SegmentOffload segmenter = offload;
-            if (segmenter != null) {
-                batch = new DatagramBatch(sender, segmenter, mtuLength);
-                batches.add(batch);
-            } else if (batchableDatagrams == NATIVE_IO_THRESHOLD && DatagramReader.isAvailable()) {
-                Thread.ofPlatform().daemon().name("grape-link-setsockopt").start(this::createOffload);
-            }
-        }
-
-        private void createOffload() {
-            try {
-                offload = new SegmentOffload(Objects.requireNonNull(socket.get()), destination);
-            } catch (ReflectiveOperationException e) {
-                LOG.info("UDP segmentation offload unavailable, sending datagrams individually: {}", e.toString());
-            }
-        }
-
-        void close() {
-            if (batch != null) {
-                batches.remove(batch);
-                batch.close();
-                batch = null;
-            }
-        }
-    }
-
-    /** Response endpoint that batches consecutive datagrams to the same client. */
-    private final class BatchingResponseEndpoint extends ResponseEndpoint {
-        private final LazyBatch batch;
-        private final int mtuLength;
-        private InetSocketAddress client = new InetSocketAddress(0);
-
-        BatchingResponseEndpoint(
-                SharedPorts ports, UdpChannel channel, AtomicCounter statusIndicator, MediaDriver.Context context) {
-            super(ports, channel, statusIndicator, context);
-            this.mtuLength = context.mtuLength();
-            this.batch = new LazyBatch(
-                    datagram -> super.transmit(datagram, client), this::sharedSocket, () -> client, mtuLength);
-        }
-
-        @Override
-        @HotPath
-        int transmit(ByteBuffer datagram, InetSocketAddress destination) {
-            if (!destination.equals(client) && !batch.flush()) {
-                return 0;
-            }
-            client = destination;
-            int sentBytes = batch.send(datagram);
-            isSendingResponse |= sentBytes >= mtuLength;
-            return sentBytes;
-        }
-
-        @Override
-        public void close() {
-            batch.close();
-            super.close();
-        }
-    }
-
-    /** Send channel endpoint that batches datagrams. */
-    private final class SendEndpoint extends PortUnreachableTracker.Endpoint {
-        private final LazyBatch batch;
-
-        SendEndpoint(
-                PortUnreachableTracker portTracker,
-                UdpChannel channel,
-                AtomicCounter statusIndicator,
-                MediaDriver.Context context) {
-            super(portTracker, channel, statusIndicator, context);
-            String mtu = channel.channelUri().get(CommonContext.MTU_LENGTH_PARAM_NAME);
-            int mtuLength = mtu == null ? context.mtuLength() : (int) SystemUtil.parseSize("mtu", mtu);
-            this.batch = new LazyBatch(super::send, () -> sendDatagramChannel, () -> null, mtuLength);
-        }
-
-        @Override
-        @HotPath
-        public int send(ByteBuffer buffer) {
-            return batch.send(buffer);
-        }
-
-        @Override
-        public void close() {
-            batch.close();
-            super.close();
-        }
-
-        @Override
-        @HotPath
-        public @Nullable InetSocketAddress read(ByteBuffer buffer) {
-            InetSocketAddress sourceAddress = super.read(buffer);
-            receivedBytes += sourceAddress != null ? buffer.position() : 0;
-            return sourceAddress;
-        }
-
-        @Override
-        public void openChannel() {
-            super.openChannel();
-            register(receiveDatagramChannel());
         }
     }
 }
