@@ -19,12 +19,10 @@ import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -32,61 +30,32 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
  * A filter that is bound to a schema and tests single points. This class defines the meaning of every condition. The
- * result depends only on the filter, the schema and the point. Not thread-safe.
+ * result depends only on the filter, the schema and the point. {@link ValueSearch} meters the work, and {@link Disjunctions}
+ * makes long lists of alternatives cheap. Not thread-safe.
  *
  * <p>Committed updates contain filters, so a condition may change its meaning only with a new feature version.
  */
 public final class CompiledFilter {
-    /** Cost of one condition, in the units of a work meter. */
-    private static final int CONDITION_COST = 256;
 
-    /** Cost of comparing one stored value. */
-    private static final int VALUE_COST = 32;
     /** Cost of analyzing one character of stored text. */
     private static final int ANALYSIS_COST = 256;
 
     private final CollectionSchema schema;
     private final PayloadReader payloads = new PayloadReader();
     private final Map<TextAnalysis, TextAnalyzer> analyzers;
+    private final ValueSearch search = new ValueSearch();
+    private final Disjunctions disjunctions;
     private final Predicate<Subject> root;
-    /** The number of equalities that have been factored out of the condition being compiled. */
-    private int factoredEqualities;
-    /** The meter of the running test. */
-    private WorkMeter meter = WorkMeter.UNLIMITED;
-
-    /** The arrays of the payload under test. */
-    private @Nullable SortedArrays sortedArrays;
-
-    /** A point or a nested object. The payload is loaded when a condition first needs it. */
-    private static final class Subject {
-        final Supplier<PointId> id;
-        final IntPredicate hasColumn;
-        private final Supplier<? extends JsonNode> loader;
-        private @Nullable JsonNode payload;
-
-        Subject(Supplier<PointId> id, Supplier<? extends JsonNode> loader, IntPredicate hasColumn) {
-            this.id = id;
-            this.loader = loader;
-            this.hasColumn = hasColumn;
-        }
-
-        JsonNode payload() {
-            if (payload == null) {
-                payload = loader.get();
-            }
-            return payload;
-        }
-    }
 
     private CompiledFilter(Filter filter, CollectionSchema schema, Map<TextAnalysis, TextAnalyzer> analyzers) {
         this.analyzers = analyzers;
         this.schema = schema;
-        this.root = condition(filter, PathScope.ROOT);
+        this.disjunctions = new Disjunctions(schema, payloads, search, this::condition);
+        this.root = condition(filter, PathScope.ROOT, 0);
     }
 
     /** Compiles a filter for a read. It fails only if a text condition has too many tokens. */
@@ -148,36 +117,34 @@ public final class CompiledFilter {
                 : new PointId(view.idHigh(row), view.idLow(row));
     }
 
-    private boolean run(Subject point, SortedArrays arrays, WorkMeter testMeter) {
-        sortedArrays = arrays;
-        meter = testMeter;
+    private boolean run(Subject point, SortedArrays arrays, WorkMeter meter) {
+        search.begin(arrays, meter);
         try {
             return root.test(point);
         } finally {
-            // Both can refer to the payload, and a batch has thousands of filters.
-            sortedArrays = null;
-            meter = WorkMeter.UNLIMITED;
+            search.end();
         }
     }
 
-    private Predicate<Subject> condition(Filter filter, PathScope scope) {
-        Predicate<Subject> test = unmeteredCondition(filter, scope);
+    /** @param factored the number of equalities that {@link Disjunctions} has factored out of the enclosing conditions */
+    private Predicate<Subject> condition(Filter filter, PathScope scope, int factored) {
+        Predicate<Subject> test = unmeteredCondition(filter, scope, factored);
         return point -> {
-            meter.charge(CONDITION_COST);
+            search.chargeConditions(1);
             return test.test(point);
         };
     }
 
-    private Predicate<Subject> unmeteredCondition(Filter filter, PathScope scope) {
+    private Predicate<Subject> unmeteredCondition(Filter filter, PathScope scope, int factored) {
         return switch (filter) {
             case Filter.And and -> {
                 List<Filter> terms = Alternatives.shortenConjunction(and.filters());
-                yield atLeast(terms.size(), terms, scope);
+                yield atLeast(terms.size(), terms, scope, factored);
             }
-            case Filter.Or or -> anyOf(or.filters(), scope);
-            case Filter.AtLeast some when some.count() == 1 -> anyOf(some.filters(), scope);
-            case Filter.AtLeast some -> atLeast(some.count(), some.filters(), scope);
-            case Filter.Not not -> condition(not.filter(), scope).negate();
+            case Filter.Or or -> disjunctions.anyOf(or.filters(), scope, factored);
+            case Filter.AtLeast some when some.count() == 1 -> disjunctions.anyOf(some.filters(), scope, factored);
+            case Filter.AtLeast some -> atLeast(some.count(), some.filters(), scope, factored);
+            case Filter.Not not -> condition(not.filter(), scope, factored).negate();
             case Filter.HasId hasId -> {
                 Set<PointId> ids = new HashSet<>(hasId.ids());
                 yield point -> scope.isRoot() && ids.contains(point.id.get());
@@ -192,117 +159,20 @@ public final class CompiledFilter {
                 if (scope.isRoot()) {
                     payloads.require(field.path());
                 }
-                Predicate<List<JsonNode>> test = fieldCondition(field, scope);
+                Predicate<List<JsonNode>> test = fieldCondition(field, scope, factored);
                 yield point -> {
                     List<JsonNode> values = field.path().values(point.payload());
-                    meter.charge((long) VALUE_COST * values.size());
+                    search.chargeValues(values.size());
                     return test.test(values);
                 };
             }
         };
     }
 
-    private Predicate<Subject> anyOf(List<Filter> alternatives, PathScope scope) {
-        Alternatives.Factored factored = Alternatives.factor(alternatives, factoredEqualities);
-        List<Predicate<Subject>> tests = new ArrayList<>(1);
-        Alternatives.mergeEqualities(factored.others()).forEach(filter -> tests.add(condition(filter, scope)));
-        factored.branches().forEach(branch -> tests.add(branch(branch, scope)));
-        return point -> {
-            for (Predicate<Subject> test : tests) {
-                if (test.test(point)) {
-                    return true;
-                }
-            }
-            return false;
-        };
-    }
-
-    /** Tests only the remainders whose equality holds. */
-    private Predicate<Subject> branch(Alternatives.Branch branch, PathScope scope) {
-        PayloadPath path = branch.first().path();
-        if (scope.isRoot()) {
-            payloads.require(path);
-        }
-        ValueRules rules = rulesFor(branch.first(), scope);
-        // Several spellings of a UUID have one key.
-        Map<Object, List<Filter>> remainders = new HashMap<>();
-        branch.remainders()
-                .forEach((operand, filters) -> remainders
-                        .computeIfAbsent(rules.operandKey(operand), _ -> new ArrayList<>(1))
-                        .addAll(filters));
-        Map<Object, Predicate<Subject>> tests = new HashMap<>();
-        factoredEqualities++;
-        remainders.forEach((key, filters) -> tests.put(
-                key,
-                scope.isRoot() && requireEqualities(filters)
-                        ? new DeferredAlternatives(filters)
-                        : anyOf(filters, scope)));
-        factoredEqualities--;
-        Class<?> type = branch.first().value().getClass();
-        return point -> {
-            for (Object key : presentKeys(path.values(point.payload()), tests.keySet(), type, rules)) {
-                if (Objects.requireNonNull(tests.get(key)).test(point)) {
-                    return true;
-                }
-            }
-            return false;
-        };
-    }
-
-    /** Returns whether the filters have only equalities, whose compilation cannot fail, and requires their members. */
-    private boolean requireEqualities(List<Filter> filters) {
-        for (Filter filter : filters) {
-            if (filter instanceof Filter.Match match) {
-                payloads.require(match.path());
-            } else if (!(filter instanceof Filter.And and && requireEqualities(and.filters()))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Remainders that are compiled when a point first reaches them. In a long list of files, few points do. */
-    private final class DeferredAlternatives implements Predicate<Subject> {
-        private final List<Filter> alternatives;
-        private final int depth = factoredEqualities;
-        private @Nullable Predicate<Subject> compiled;
-
-        DeferredAlternatives(List<Filter> alternatives) {
-            this.alternatives = alternatives;
-        }
-
-        @Override
-        public boolean test(Subject point) {
-            if (compiled == null) {
-                factoredEqualities = depth;
-                compiled = anyOf(alternatives, PathScope.ROOT);
-            }
-            return compiled.test(point);
-        }
-    }
-
-    /** Returns those keys, all of one type, that equal some value or array element. */
-    private Set<Object> presentKeys(List<JsonNode> values, Set<Object> keys, Class<?> type, ValueRules rules) {
-        SortedArrays.Sorted sorted = Objects.requireNonNull(sortedArrays).find(values, rules);
-        if (sorted != null && keys.size() <= values.getFirst().size()) {
-            meter.charge((long) CONDITION_COST * keys.size());
-            return keys.stream().filter(sorted::contains).collect(Collectors.toSet());
-        }
-        meter.charge(CONDITION_COST + (long) VALUE_COST * values.size());
-        Set<Object> present = new HashSet<>();
-        scan(values, 1, value -> {
-            Object key = rules.key(value);
-            if (key != null && type.isInstance(key) && keys.contains(key)) {
-                present.add(key);
-            }
-            return present.size() == keys.size();
-        });
-        return present;
-    }
-
-    private Predicate<Subject> atLeast(int count, List<Filter> filters, PathScope scope) {
-        List<Predicate<Subject>> tests =
-                filters.stream().map(filter -> condition(filter, scope)).toList();
+    private Predicate<Subject> atLeast(int count, List<Filter> filters, PathScope scope, int factored) {
+        List<Predicate<Subject>> tests = filters.stream()
+                .map(filter -> condition(filter, scope, factored))
+                .toList();
         return point -> {
             int missing = count;
             for (int i = 0; missing > 0 && missing <= tests.size() - i; i++) {
@@ -312,12 +182,8 @@ public final class CompiledFilter {
         };
     }
 
-    private ValueRules rulesFor(Filter.OnField field, PathScope scope) {
-        return ValueRules.of(schema, scope.resolve(field.path()));
-    }
-
-    private Predicate<List<JsonNode>> fieldCondition(Filter.OnField field, PathScope scope) {
-        ValueRules rules = rulesFor(field, scope);
+    private Predicate<List<JsonNode>> fieldCondition(Filter.OnField field, PathScope scope, int factored) {
+        ValueKeys rules = ValueKeys.of(schema, scope.resolve(field.path()));
         return switch (field) {
             case Filter.Match match -> equalsAny(List.of(match.value()), rules);
             case Filter.MatchAny any -> equalsAny(any.values(), rules);
@@ -338,14 +204,14 @@ public final class CompiledFilter {
                 isNull.inArrays() ? anyElement(JsonNode::isNull) : values -> FieldValues.any(values, JsonNode::isNull);
             case Filter.GeoRadius _, Filter.GeoBox _, Filter.GeoPolygon _ -> {
                 GeoShape shape = GeoShape.of(field);
-                long cost = (long) VALUE_COST * GeoCost.testsPerLocation(field);
+                int tests = GeoCost.testsPerLocation(field);
                 yield anyElement(value -> {
-                    meter.charge(cost);
+                    search.chargeValues(tests);
                     GeoPoint point = GeoPoint.from(value);
                     return point != null && shape.contains(point);
                 });
             }
-            case Filter.Nested nested -> nested(nested, scope);
+            case Filter.Nested nested -> nested(nested, scope, factored);
         };
     }
 
@@ -359,35 +225,25 @@ public final class CompiledFilter {
             return anyString(TextConditions.substring(text));
         }
         TextAnalyzer analyzer = analyzers.computeIfAbsent(index.analysis(), TextAnalyzer::new);
-        Supplier<Predicate<String>> tests = TextConditions.tokens(text, analyzer, cost -> meter.charge(cost));
+        Supplier<Predicate<String>> tests = TextConditions.tokens(text, analyzer, search::charge);
         return values -> {
             Predicate<String> test = tests.get();
-            return scan(values, ANALYSIS_COST, value -> value.isString() && test.test(value.stringValue()));
+            return search.scan(values, ANALYSIS_COST, value -> value.isString() && test.test(value.stringValue()));
         };
     }
 
-    private Predicate<List<JsonNode>> equalsAny(List<Object> operands, ValueRules rules) {
+    private Predicate<List<JsonNode>> equalsAny(List<Object> operands, ValueKeys rules) {
         Predicate<JsonNode> test = isOneOf(operands, rules);
-        return values -> {
-            SortedArrays.Sorted sorted = Objects.requireNonNull(sortedArrays).find(values, rules);
-            if (sorted == null || operands.size() > values.getFirst().size()) {
-                return scan(values, 1, test);
-            }
-            meter.charge((long) CONDITION_COST * operands.size());
-            return operands.stream().map(rules::operandKey).anyMatch(sorted::contains);
-        };
+        return values -> search.hasOperand(values, operands, rules, test);
     }
 
-    private Predicate<List<JsonNode>> range(Bounds<Number> bounds, ValueRules rules) {
+    private Predicate<List<JsonNode>> range(Bounds<Number> bounds, ValueKeys rules) {
         Predicate<JsonNode> test = value ->
                 value.isNumber() && bounds.contains(Scalars.canonical(value.numberValue()), Scalars::compareNumbers);
-        return values -> {
-            SortedArrays.Sorted sorted = Objects.requireNonNull(sortedArrays).find(values, rules);
-            return sorted == null ? scan(values, 1, test) : sorted.hasNumber(bounds);
-        };
+        return values -> search.hasNumber(values, bounds, rules, test);
     }
 
-    private Predicate<List<JsonNode>> datetimeRange(Bounds<Instant> bounds, PathScope scope, ValueRules rules) {
+    private Predicate<List<JsonNode>> datetimeRange(Bounds<Instant> bounds, PathScope scope, ValueKeys rules) {
         long minMicros = Math.max(
                 bounds.gt() == null ? Long.MIN_VALUE : Datetimes.toMicros(bounds.gt()) + 1,
                 bounds.gte() == null ? Long.MIN_VALUE : Datetimes.toMicros(bounds.gte()));
@@ -395,46 +251,35 @@ public final class CompiledFilter {
                 bounds.lt() == null ? Long.MAX_VALUE : Datetimes.toMicros(bounds.lt()) - 1,
                 bounds.lte() == null ? Long.MAX_VALUE : Datetimes.toMicros(bounds.lte()));
         Predicate<JsonNode> test = value -> {
-            Long micros = ValueRules.micros(value);
+            Long micros = ValueKeys.micros(value);
             return micros != null && micros >= minMicros && micros <= maxMicros;
         };
-        return values -> {
-            // Keeping the datetimes of every nested object would take several times the payload's heap.
-            SortedArrays.Sorted sorted =
-                    scope.isRoot() ? Objects.requireNonNull(sortedArrays).findDatetimes(values, rules) : null;
-            return sorted == null ? scan(values, 1, test) : sorted.hasDatetime(minMicros, maxMicros);
-        };
+        // Keeping the sorted datetimes of every nested object would take several times the payload's heap.
+        return scope.isRoot()
+                ? values -> search.hasDatetime(values, minMicros, maxMicros, rules, test)
+                : anyElement(test);
     }
 
-    private Predicate<List<JsonNode>> nested(Filter.Nested nested, PathScope scope) {
-        Predicate<Subject> inner = condition(nested.filter(), scope.enter(nested.path()));
+    private Predicate<List<JsonNode>> nested(Filter.Nested nested, PathScope scope, int factored) {
+        Predicate<Subject> inner = condition(nested.filter(), scope.enter(nested.path()), factored);
         // Conditions on the id and the vectors are false in this scope, so they never read these placeholders.
         Predicate<JsonNode> matches = element ->
                 element.isObject() && inner.test(new Subject(() -> PointId.of(0), () -> element, _ -> false));
         Predicate<JsonNode> test = nested.path().steps().getLast() instanceof PayloadPath.Each
                 ? matches
-                : value -> value.isArray() && scan(List.of(value), 0, matches);
+                : value -> value.isArray() && search.scan(List.of(value), 0, matches);
         return values -> FieldValues.any(values, test);
     }
 
-    /** Returns whether some value or array element passes a test, and charges for each one that is examined. */
-    private boolean scan(List<JsonNode> values, long costPerCharacter, Predicate<JsonNode> test) {
-        return FieldValues.anyElement(values, value -> {
-            meter.charge(VALUE_COST
-                    + (value.isString() ? costPerCharacter * value.stringValue().length() : 0));
-            return test.test(value);
-        });
-    }
-
     private Predicate<List<JsonNode>> anyElement(Predicate<JsonNode> test) {
-        return values -> scan(values, 1, test);
+        return values -> search.scan(values, 1, test);
     }
 
     private Predicate<List<JsonNode>> anyString(Predicate<String> test) {
         return anyElement(value -> value.isString() && test.test(value.stringValue()));
     }
 
-    private static Predicate<JsonNode> isOneOf(List<Object> operands, ValueRules rules) {
+    private static Predicate<JsonNode> isOneOf(List<Object> operands, ValueKeys rules) {
         if (operands.size() == 1) {
             Object only = rules.operandKey(operands.getFirst());
             return value -> only.equals(rules.key(value));

@@ -23,7 +23,7 @@ public final class SortedArrays {
     private static final int SCANS_BEFORE_SORTING = 8;
 
     /** Two paths with different rules can lead to the same array. */
-    private @Nullable Map<ValueRules, IdentityHashMap<JsonNode, Sorted>> arrays;
+    private @Nullable Map<ValueKeys, IdentityHashMap<JsonNode, Sorted>> arrays;
 
     private int datetimeScans;
 
@@ -37,7 +37,7 @@ public final class SortedArrays {
 
     /** Returns the sorted form of the values at a path, or null if the caller should scan them. */
     @Nullable
-    Sorted find(List<JsonNode> values, ValueRules rules) {
+    Sorted find(List<JsonNode> values, ValueKeys rules) {
         if (values.size() != 1 || !(values.getFirst() instanceof ArrayNode array) || array.size() < MIN_LENGTH) {
             return null;
         }
@@ -47,13 +47,13 @@ public final class SortedArrays {
 
     /** Like {@link #find}, for {@link Sorted#hasDatetime} only. */
     @Nullable
-    Sorted findDatetimes(List<JsonNode> values, ValueRules rules) {
+    Sorted findDatetimes(List<JsonNode> values, ValueKeys rules) {
         return values.size() == 1 && ++datetimeScans > SCANS_BEFORE_SORTING ? sorted(values.getFirst(), rules) : null;
     }
 
-    private Sorted sorted(JsonNode value, ValueRules rules) {
+    private Sorted sorted(JsonNode value, ValueKeys rules) {
         if (arrays == null) {
-            arrays = new EnumMap<>(ValueRules.class);
+            arrays = new EnumMap<>(ValueKeys.class);
         }
         return arrays.computeIfAbsent(rules, _ -> new IdentityHashMap<>())
                 .computeIfAbsent(value, _ -> new Sorted(value, rules));
@@ -62,18 +62,18 @@ public final class SortedArrays {
     /** The elements of one array, sorted on demand. */
     static final class Sorted {
         private final JsonNode array;
-        private final ValueRules rules;
+        private final ValueKeys rules;
         private final Map<Class<?>, Object[]> keysByType = new HashMap<>();
         private Number @Nullable [] numbers;
         private long @Nullable [] micros;
         private int uses;
 
-        private Sorted(JsonNode array, ValueRules rules) {
+        private Sorted(JsonNode array, ValueKeys rules) {
             this.array = array;
             this.rules = rules;
         }
 
-        /** Returns whether some element has the given {@link ValueRules#key}. */
+        /** Returns whether some element has the given {@link ValueKeys#key}. */
         boolean contains(Object key) {
             Object[] keys = keysByType.computeIfAbsent(
                     key.getClass(),
@@ -112,7 +112,7 @@ public final class SortedArrays {
         boolean hasDatetime(long minMicros, long maxMicros) {
             if (micros == null) {
                 micros = FieldValues.flatten(List.of(array)).stream()
-                        .map(ValueRules::micros)
+                        .map(ValueKeys::micros)
                         .filter(Objects::nonNull)
                         .mapToLong(Long::longValue)
                         .sorted()

@@ -3,7 +3,7 @@ package io.grape.query.index;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.IndexType;
 import io.grape.query.filter.GeoShape;
-import io.grape.query.filter.ValueRules;
+import io.grape.query.filter.ValueKeys;
 import io.grape.query.text.TextAnalyzer;
 import java.io.IOException;
 import java.util.HashSet;
@@ -64,7 +64,7 @@ final class ConditionLookup {
             return Matches.exactly(new RoaringBitmap());
         }
         if (values.getFirst() instanceof String) {
-            ValueRules rules = field.type() == IndexType.UUID ? ValueRules.UUIDS : ValueRules.EXACT;
+            ValueKeys rules = field.type() == IndexType.UUID ? ValueKeys.UUIDS : ValueKeys.EXACT;
             return field.hasKeywords()
                     ? terms(
                             values.stream()

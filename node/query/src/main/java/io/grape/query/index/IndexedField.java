@@ -7,7 +7,7 @@ import io.grape.model.TextAnalysis;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.query.filter.FieldValues;
-import io.grape.query.filter.ValueRules;
+import io.grape.query.filter.ValueKeys;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -72,11 +72,11 @@ record IndexedField(PayloadPath path, IndexType type, TextAnalysis analysis, Str
     Object convert(JsonNode value) {
         return switch (type) {
             case KEYWORD, TEXT -> value.isString() ? value.stringValue() : null;
-            case UUID -> value.isString() ? ValueRules.canonicalUuid(value.stringValue()) : null;
+            case UUID -> value.isString() ? ValueKeys.canonicalUuid(value.stringValue()) : null;
             case INTEGER -> value.isNumber() ? Scalars.integer(value.numberValue()) : null;
             case FLOAT -> value.isNumber() ? Scalars.canonical(value.numberValue()) : null;
             case BOOL -> value.isBoolean() ? number(value.booleanValue()) : null;
-            case DATETIME -> ValueRules.micros(value);
+            case DATETIME -> ValueKeys.micros(value);
             case GEO -> GeoPoint.from(value);
         };
     }

@@ -8,7 +8,7 @@ import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
-import io.grape.query.filter.ValueRules;
+import io.grape.query.filter.ValueKeys;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.PrefetchingCursor;
@@ -117,7 +117,7 @@ final class HitReader {
 
     /** Returns no keys if any value is neither a string nor an integer. */
     List<Object> keysAt(PayloadPath path, ObjectNode payload) {
-        ValueRules rules = ValueRules.of(context.schema(), path);
+        ValueKeys rules = ValueKeys.of(context.schema(), path);
         Set<Object> keys = new LinkedHashSet<>();
         for (JsonNode value : elementsAt(path, payload).toList()) {
             Object key = rules.key(value);

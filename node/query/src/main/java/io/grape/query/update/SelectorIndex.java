@@ -4,7 +4,7 @@ import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.query.filter.FieldValues;
-import io.grape.query.filter.ValueRules;
+import io.grape.query.filter.ValueKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ final class SelectorIndex {
     private static final int MAX_ARRAY_LENGTH = 8;
 
     /** Values that are equal under any rules are equal under these. */
-    private static final ValueRules RULES = ValueRules.UUIDS;
+    private static final ValueKeys RULES = ValueKeys.UUIDS;
 
     private final List<PayloadPath> paths = new ArrayList<>();
     private final Map<String, NavigableSet<Integer>> byTerm = new HashMap<>();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Converts the values of one field to the forms in which they are compared. Thread-safe. */
-public enum ValueRules {
+public enum ValueKeys {
     /** The rules of {@link Scalars} and {@link Datetimes}. */
     EXACT,
     /** Like {@link #EXACT}, and all spellings of a UUID are equal. */
@@ -22,7 +22,7 @@ public enum ValueRules {
     private static final int MIN_UUID_LENGTH = 32;
 
     /** Returns the rules for a path from the root of the payload. A null path has no index. */
-    public static ValueRules of(CollectionSchema schema, @Nullable PayloadPath path) {
+    public static ValueKeys of(CollectionSchema schema, @Nullable PayloadPath path) {
         PayloadIndex index = path == null ? null : schema.indexes().get(path);
         return index != null && index.type() == IndexType.UUID ? UUIDS : EXACT;
     }
