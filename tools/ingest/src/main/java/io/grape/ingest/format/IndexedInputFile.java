@@ -10,8 +10,11 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.apache.parquet.format.ColumnChunk;
 import org.apache.parquet.format.ColumnMetaData;
+import org.apache.parquet.format.DataPageHeader;
+import org.apache.parquet.format.DataPageHeaderV2;
 import org.apache.parquet.format.FileMetaData;
 import org.apache.parquet.format.OffsetIndex;
 import org.apache.parquet.format.PageHeader;
@@ -50,13 +53,12 @@ final class IndexedInputFile implements InputFile {
         }
         FileMetaData footer = readFooter(file);
         ByteArrayOutputStream suffix = new ByteArrayOutputStream();
-        for (RowGroup group : footer.getRow_groups()) {
-            for (ColumnChunk chunk : group.getColumns()) {
-                if (!chunk.isSetOffset_index_offset()
-                        && chunk.getMeta_data().getTotal_compressed_size() > maxChunkBytes) {
+        for (RowGroup group : Objects.requireNonNull(footer.getRow_groups())) {
+            for (ColumnChunk chunk : Objects.requireNonNull(group.getColumns())) {
+                ColumnMetaData column = Objects.requireNonNull(chunk.getMeta_data());
+                if (!chunk.isSetOffset_index_offset() && column.getTotal_compressed_size() > maxChunkBytes) {
                     int start = suffix.size();
-                    Util.writeOffsetIndex(
-                            new OffsetIndex(pages(file, chunk.getMeta_data(), group.getNum_rows())), suffix);
+                    Util.writeOffsetIndex(new OffsetIndex(pages(file, column, group.getNum_rows())), suffix);
                     chunk.setOffset_index_offset(file.length() + start).setOffset_index_length(suffix.size() - start);
                 }
             }
@@ -104,12 +106,12 @@ final class IndexedInputFile implements InputFile {
 
     /** Returns 0 for a page that is not a data page. */
     private static int valueCount(PageHeader header) {
-        if (header.isSetData_page_header()) {
-            return header.getData_page_header().getNum_values();
+        DataPageHeader version1 = header.getData_page_header();
+        if (version1 != null) {
+            return version1.getNum_values();
         }
-        return header.isSetData_page_header_v2()
-                ? header.getData_page_header_v2().getNum_values()
-                : 0;
+        DataPageHeaderV2 version2 = header.getData_page_header_v2();
+        return version2 == null ? 0 : version2.getNum_values();
     }
 
     private static ByteArrayInputStream streamOf(ByteBuffer buffer) {
