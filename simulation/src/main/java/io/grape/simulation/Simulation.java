@@ -222,6 +222,10 @@ public final class Simulation {
                 cluster,
                 "a read of all points",
                 () -> cluster.clients().getFirst().isGoalMet());
+        if (!config.placement().isEnabled()) {
+            // The last undrops reach a group only if its leader replicates the metadata, as every real member does.
+            await(cluster, "every node to be a voter again", cluster::restoreMembers);
+        }
         await(cluster, "a read of all documents", cluster.clients().getFirst()::tryReadDocuments);
         checkHistory(cluster);
         if (config.placement().points() > 0) {
