@@ -21,6 +21,21 @@ class KeyedWritesTest {
         assertThatThrownBy(() -> KeyedWrites.perKey(large, keys(1000))).hasMessageContaining("list fewer keys");
     }
 
+    @Test
+    void invalidOperationIsRejectedBeforeItIsSent() {
+        List<Update> invalid = List.of(Update.upsert(Point.of(1, new float[] {Float.NaN})));
+
+        assertThatThrownBy(() -> KeyedWrites.perKey(invalid, null)).hasMessageContaining("component 0 is NaN");
+    }
+
+    @Test
+    void operationUnderNoKeyIsRejectedInsteadOfDropped() {
+        List<Update> valid = List.of(Update.upsert(Point.of(1)));
+
+        assertThatThrownBy(() -> KeyedWrites.perKey(valid, keys(0)))
+                .hasMessageContaining("list of shard keys is empty");
+    }
+
     private static ShardKeySelector keys(int count) {
         return new ShardKeySelector.Keys(
                 LongStream.range(0, count).mapToObj(ShardKey::of).toList());
