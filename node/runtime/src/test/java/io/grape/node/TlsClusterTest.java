@@ -164,7 +164,9 @@ class TlsClusterTest {
     @Test
     void missingFilePreventsStartup() {
         members.add(new MemberConfig(0, "localhost:" + TestPorts.free()));
-        assertThatThrownBy(() -> launch(0, TlsFiles.trusting(directory.resolve("ca.pem"))))
+        var missing =
+                new TlsFiles(directory.resolve("ca.pem"), directory.resolve("node.pem"), directory.resolve("node.key"));
+        assertThatThrownBy(() -> launch(0, missing))
                 .isInstanceOf(GrapeException.class)
                 .hasMessageContaining("ca.pem: no such file");
     }
