@@ -6,6 +6,7 @@ import java.util.SplittableRandom;
 
 /** Generates random shard migrations, together with crashes, aborts and command replays that interfere with them. */
 public final class MigrationScriptGenerator {
+    private static final int MAX_CATALOG_DELAY_MS = 1_000;
     private static final int PERCENT = 100;
     /** Earliest migration time; there is no data to migrate before it. */
     private static final int START_MS = 250;
@@ -56,6 +57,12 @@ public final class MigrationScriptGenerator {
             if (chance(30)) {
                 faults.add(new TimedFault(atMs + random.nextInt(400), new Fault.ReplayCommands(1 + random.nextInt(8))));
             }
+        }
+        if (chance(25)) {
+            int group = 1 + random.nextInt(params.groups());
+            int atMs = random.nextInt(params.durationMs());
+            faults.add(new TimedFault(atMs, new Fault.DelayCatalog(group, 1)));
+            faults.add(new TimedFault(atMs + random.nextInt(MAX_CATALOG_DELAY_MS), new Fault.DelayCatalog(group, 0)));
         }
         return faults;
     }
