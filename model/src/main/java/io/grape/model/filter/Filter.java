@@ -137,14 +137,12 @@ public sealed interface Filter {
     /** At least {@code count} filters match. */
     record AtLeast(int count, List<Filter> filters) implements Filter {
         public AtLeast {
-
             filters = List.copyOf(filters);
         }
     }
     /** The point's id is listed. */
     record HasId(List<PointId> ids) implements Filter {
         public HasId {
-
             ids = List.copyOf(ids);
         }
     }
@@ -193,7 +191,6 @@ public sealed interface Filter {
     /** Some number is within the bounds, compared exactly; see {@link Scalars}. */
     record Range(PayloadPath path, Bounds<Number> bounds) implements OnField {
         public Range {
-
             bounds = bounds.map(Scalars::canonical);
         }
     }

@@ -154,7 +154,17 @@ public final class FilterRules {
                 case Filter.MatchExcept except -> values += except.values().size();
                 case Filter.GeoPolygon polygon -> values += vertices(polygon);
                 case Filter.MatchText match -> textLength += match.text().length();
-                default -> {}
+                case Filter.HasVector hasVector -> {}
+                case Filter.Slice slice -> {}
+                case Filter.Match match -> {}
+                case Filter.MatchPrefix prefix -> {}
+                case Filter.Range range -> {}
+                case Filter.DatetimeRange range -> {}
+                case Filter.ValuesCount count -> {}
+                case Filter.IsEmpty isEmpty -> {}
+                case Filter.IsNull isNull -> {}
+                case Filter.GeoRadius circle -> {}
+                case Filter.GeoBox box -> {}
             }
         }
         Checks.range(

@@ -31,7 +31,6 @@ public record CollectionDefinition(
     public record Drop(Instant time, Instant keptUntil) {}
 
     public CollectionDefinition {
-
         aliases = aliases.stream().sorted().toList();
     }
 

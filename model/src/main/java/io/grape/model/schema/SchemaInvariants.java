@@ -19,6 +19,13 @@ import org.jspecify.annotations.Nullable;
 public final class SchemaInvariants {
     private SchemaInvariants() {}
 
+    /** Checks a definition that comes from outside the cluster, such as a backup. */
+    public static CollectionDefinition check(CollectionDefinition definition) {
+        Names.checkCollection(definition.name());
+        check(definition.schema());
+        return definition;
+    }
+
     /** Checks a schema with all of its vectors and indexes. */
     public static CollectionSchema check(CollectionSchema schema) {
         for (VectorColumn column : schema.columns()) {

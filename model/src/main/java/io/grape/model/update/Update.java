@@ -162,7 +162,6 @@ public sealed interface Update {
     /** Removes values from the payload; absent ones are ignored. */
     record DeletePayload(Selector selector, List<PayloadPath> keys) implements Selecting {
         public DeletePayload {
-
             keys = List.copyOf(keys);
         }
     }

@@ -191,7 +191,6 @@ public final class SimClient {
 
     /** Also writes this many points with consecutive ids, retrying each until it is acknowledged. */
     public void load(int points) {
-
         LongStream.rangeClosed(FIRST_LOADED_KEY, FIRST_LOADED_KEY + points - 1).forEach(unloadedKeys::add);
     }
 

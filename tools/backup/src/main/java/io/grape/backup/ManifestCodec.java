@@ -8,6 +8,7 @@ import io.grape.model.json.CatalogCodec;
 import io.grape.model.json.Input;
 import io.grape.model.json.Trees;
 import io.grape.model.log.LogDecoder;
+import io.grape.model.schema.SchemaInvariants;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -93,7 +94,8 @@ final class ManifestCodec {
 
     private static Manifest.Entry entry(Input in) {
         return new Manifest.Entry(
-                LogDecoder.definition(in.get("definition").string().getBytes(StandardCharsets.UTF_8)),
+                SchemaInvariants.check(
+                        LogDecoder.definition(in.get("definition").string().getBytes(StandardCharsets.UTF_8))),
                 in.get("ranges").list(ManifestCodec::range));
     }
 

@@ -139,8 +139,7 @@ final class SnapshotFormat {
         require(wrap(end).getLong() == digest, "points are missing");
         try {
             CollectionDefinition definition = LogDecoder.definition(Arrays.copyOfRange(end, Long.BYTES, end.length));
-            SchemaInvariants.check(definition.schema());
-            return new Manifest.Entry(definition, ranges);
+            return new Manifest.Entry(SchemaInvariants.check(definition), ranges);
         } catch (RuntimeException invalid) {
             throw damaged("its collection is invalid (" + invalid.getMessage() + ")");
         }

@@ -52,7 +52,6 @@ final class PeerReports {
     }
 
     void send(List<Problem> problems) {
-
         if (problems.isEmpty() && !hasReported && clock.nanoTime() - sentNs < IDLE_INTERVAL_NS) {
             return;
         }

@@ -149,7 +149,6 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
 
     /** Interrupting the client stops a read. Writes continue, so that a disconnect does not leave them half applied. */
     private void executeUntilCancelled(RpcCall execution) {
-
         Thread thread = Thread.currentThread();
         Context.CancellationListener interrupt = _ -> thread.interrupt();
         Context.current().addListener(interrupt, Runnable::run);

@@ -49,8 +49,15 @@ class ErrorTranslationTest {
     @ParameterizedTest
     @CsvSource({"-1, 0", "1, 1", "1000, 1", "8001, 9"})
     void retryAfterIsTheDelayRoundedUp(int delayMs, int seconds) {
-        ApiException limited = translate(ErrorCode.RATE_LIMITED, ErrorDetails.NONE.withRetryAfterMs(delayMs));
+        ApiException limited = translate(
+                ErrorCode.RATE_LIMITED, ErrorDetails.about("write_rate_limit").withRetryAfterMs(delayMs));
         assertThat(limited.retryAfterSeconds()).isEqualTo(seconds);
+    }
+
+    @Test
+    void rateLimitOfAnOldNodeGivesNoRetryAfter() {
+        ApiException limited = translate(ErrorCode.RATE_LIMITED, ErrorDetails.NONE.withRetryAfterMs(1000));
+        assertThat(limited.retryAfterSeconds()).isZero();
     }
 
     @ParameterizedTest

@@ -20,7 +20,8 @@ public record GroupSettings(
                 defaultValue = "" + ShardTable.DEFAULT_SHARD_COUNT,
                 syntax = "power of two",
                 onJoin = OnJoin.ASSIGNED,
-                description = "Number of shards; fixed at bootstrap and must match on all nodes")
+                description = "Number of shards, at most " + ShardTable.MAX_SHARD_COUNT
+                        + "; fixed at bootstrap and must match on all nodes")
         int shards,
 
         @Setting(

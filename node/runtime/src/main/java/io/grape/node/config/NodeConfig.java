@@ -38,8 +38,10 @@ public record NodeConfig(
         @Setting(
                 key = "node.id",
                 defaultValue = "0",
+                min = 0,
+                max = MemberConfig.MAX_NODE_ID,
                 onJoin = OnJoin.ASSIGNED,
-                description = "Unique id of this node within the cluster, from 0 to 32767")
+                description = "Unique id of this node within the cluster")
         int nodeId,
 
         @Setting(

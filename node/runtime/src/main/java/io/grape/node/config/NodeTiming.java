@@ -19,7 +19,8 @@ public record NodeTiming(
                 key = "raft.election-timeout-ms",
                 defaultValue = "400",
                 onJoin = OnJoin.COPIED,
-                description = "A follower starts an election after one to two times this long without leader contact")
+                description =
+                        "A follower starts an election after one to two times this long without leader contact; at least four times raft.heartbeat-ms")
         int electionTimeoutMs,
 
         @Setting(

@@ -75,7 +75,7 @@ class NodeConfigFileTest {
                     node: 1                                                  | node: must be a map
                     [1, 2]                                                   | must be a map
                     node: {id: one}                                          | node.id: 'one' is not an integer
-                    node: {id: 40000}                                        | not between 0 and 32767
+                    node: {id: 40000}                                        | node.id must be between 0 and 32767
                     cluster: {members: 7}                                    | cluster.members: must be a list
                     cluster: {members: [{id: 0}]}                            | each member must be
                     node: {weight: [1]}                                      | node.weight: '[1]' is not a number

@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  * {@link GrapeException} if the change is not allowed. Deterministic, and not thread-safe.
  */
 public final class CatalogEditor {
-    private static final String CANNOT_CREATE = "cannot create";
 
     /** Maximum size of one encoded definition, and of a request that changes the catalog. */
     public static final int MAX_DEFINITION_BYTES = 1 << 20;
@@ -92,8 +91,8 @@ public final class CatalogEditor {
                             + describe(existing.schema()) + ", and the request has " + describe(schema)
                             + "; use the same parameters, choose another name, or drop the collection");
         }
-        checkUnused(name, CANNOT_CREATE);
-        checkCount(name, CANNOT_CREATE);
+        checkUnused(name, "cannot create", true);
+        checkCount(name, "cannot create");
         Checks.range("number of collections ever created", nextCollectionId, 0, ShardHash.BY_KEY_FLAG - 1);
         result = nextCollectionId | (schema.sharding() == Sharding.BY_KEY ? ShardHash.BY_KEY_FLAG : 0);
         put(new CollectionDefinition(result, name, List.of(), schema.version(1), revision));
@@ -342,6 +341,10 @@ public final class CatalogEditor {
     }
 
     private void checkUnused(String name, String action) {
+        checkUnused(name, action, false);
+    }
+
+    private void checkUnused(String name, String action, boolean isCreation) {
         CollectionDescriptor owner = base.byName(name);
         if (owner != null) {
             boolean isAlias = !owner.name().equals(name);
@@ -351,7 +354,7 @@ public final class CatalogEditor {
             // With a hint, the gateway replaces the rest of the message by Qdrant's phrase for a failed creation.
             throw new GrapeException(
                     ErrorCode.COLLECTION_EXISTS,
-                    action.equals(CANNOT_CREATE) ? details.withHint(hint) : details,
+                    isCreation ? details.withHint(hint) : details,
                     action + " '" + name + "', which already exists; " + hint);
         }
     }

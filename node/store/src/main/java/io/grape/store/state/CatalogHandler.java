@@ -137,7 +137,6 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     @Override
     public ErrorCode validate(RequestView request, StateMachine state, NodeLimits limits) {
         try {
-
             Edit edit = decode(request);
             edit.check();
             edit.options().forEach(StrictSchemas::checkOptions);
