@@ -88,7 +88,7 @@ public final class DroppedCollectionReaper implements Agent {
     private void requestRemovals(Catalog<?> catalog) {
         measureDirectories(catalog);
         budget.disk().refresh();
-        long headroomBytes = headroomBytes();
+        long headroomBytes = headroomBytes(catalog);
         long compactionBytes = budget.disk().takeRefusedCompactionBytes();
         boolean wouldEnableCompaction = !budget.disk().isNearReserve(compactionBytes - bytesOf(_ -> true));
         long diskBytes = Math.max(headroomBytes, wouldEnableCompaction ? compactionBytes : 0);
@@ -153,9 +153,10 @@ public final class DroppedCollectionReaper implements Agent {
 
     /**
      * Returns more than write admission asks for, so that space is freed before a write is rejected. Files grow in large
-     * steps, so this must look at least as far ahead.
+     * steps, so this must look at least as far ahead. A group that has yet to learn of a drop still has the collection as
+     * live, but only the metadata group's catalog tells which can grow.
      */
-    private long headroomBytes() {
+    private long headroomBytes(Catalog<?> catalog) {
         long incomingBytes = groups.dataGroups().stream()
                 .mapToLong(group -> group.data().shards().incomingBytes())
                 .max()
@@ -164,6 +165,7 @@ public final class DroppedCollectionReaper implements Agent {
         return limits.inFlightBytes()
                 + groups.dataGroups().stream()
                         .flatMap(group -> group.data().catalog().live().stream())
+                        .filter(collection -> catalog.live(collection.id()) != null)
                         .mapToLong(
                                 collection -> collection.store().growthBytes(bytes / collection.fixedRowBytes(), bytes))
                         .max()

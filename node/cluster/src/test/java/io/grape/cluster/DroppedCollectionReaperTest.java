@@ -27,7 +27,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,16 +63,20 @@ class DroppedCollectionReaperTest {
             replica.machine.setCatalog(editor.finish());
         }
         // The agent reads only the catalog of the metadata group, so both groups can share a state machine.
-        List<HostedGroup> hosted = IntStream.of(HostedGroups.METADATA, 1)
-                .mapToObj(groupId -> new HostedGroup(groupId, replica.machine, replica::index, status))
-                .toList();
+        reaper = newReaper(replica);
+    }
+
+    private DroppedCollectionReaper newReaper(StateMachineFixture dataReplica) {
+        List<HostedGroup> hosted = List.of(
+                new HostedGroup(HostedGroups.METADATA, replica.machine, replica::index, status),
+                new HostedGroup(1, dataReplica.machine, dataReplica::index, status));
         var groups = new HostedGroups(hosted, new ShardRouter(InitialShardTable.of(1, 1, List.of(0))));
         Proposer metadata = (_, command, _) -> requestedIds.add(new RemoveDroppedDecoder()
                 .wrapAndApplyHeader(command, 0, new MessageHeaderDecoder())
                 .collectionId());
         var budget = new NodeBudget(Long.MAX_VALUE, disk);
         var resources = new NodeResources(() -> nowNs, () -> nowMs, budget, () -> 0, new ClientPressure());
-        reaper = new DroppedCollectionReaper(groups, NodeLimits.defaults(), metadata, resources);
+        return new DroppedCollectionReaper(groups, NodeLimits.defaults(), metadata, resources);
     }
 
     @AfterEach
@@ -109,6 +112,17 @@ class DroppedCollectionReaperTest {
     void fullDiskRemovesAll() {
         freeBytes = 0;
         assertThat(nextRound()).containsExactly(1, 2);
+    }
+
+    @Test
+    void groupThatHasNotLearnedOfADropReservesNoSpaceForItsGrowth(@TempDir Path directory) {
+        freeBytes = 2 * NodeLimits.defaults().inFlightBytes();
+        assertThat(nextRound()).isEmpty();
+        try (var lagging = new StateMachineFixture(directory, 4)) {
+            lagging.apply(new Requests().create(1, 1, "c1", CollectionSchema.empty()));
+            reaper = newReaper(lagging);
+            assertThat(nextRound()).isEmpty();
+        }
     }
 
     private void refuseCompaction(long missingBytes) {
