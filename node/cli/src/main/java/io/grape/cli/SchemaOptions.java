@@ -61,7 +61,7 @@ final class SchemaOptions {
         if (expiryField != null) {
             String path = expiryField;
             changes.add(ArgumentException.parsing(
-                    "--expiry-field", () -> new SchemaChange.SetExpiry(PayloadPath.parse(path))));
+                    "--expiry-field", () -> SchemaRules.check(new SchemaChange.SetExpiry(PayloadPath.parse(path)))));
         }
         if (defaultEf != null) {
             changes.add(new SchemaChange.SetDefaultEf(defaultEf));

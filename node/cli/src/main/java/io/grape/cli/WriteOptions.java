@@ -2,6 +2,7 @@ package io.grape.cli;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.collection.WriteResult;
+import io.grape.model.rules.UpdateRules;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
 import java.util.List;
@@ -32,6 +33,8 @@ final class WriteOptions {
     /** Adds the condition, if there is one, to an operation. */
     Update guard(Update update) {
         Long expected = version;
-        return expected == null ? update : ArgumentException.parsing("--if-version", () -> update.ifVersion(expected));
+        return expected == null
+                ? update
+                : ArgumentException.parsing("--if-version", () -> UpdateRules.check(update.ifVersion(expected)));
     }
 }
