@@ -113,6 +113,8 @@ class RollingUpgradeScenario {
                         .flatMap(group -> monitor.status(node, group).stream())
                         .anyMatch(NodeStatus::isLeader));
         load.awaitProgress();
+        // Compares the state hashes while the replicas run different releases.
+        load.whilePaused(() -> monitor.awaitConvergence(TIMEOUT));
     }
 
     private static void awaitGreen(LocalCluster cluster, GrapeClient client) {

@@ -28,7 +28,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.LongStream;
 
 /**
@@ -49,6 +51,9 @@ final class UpgradeLoad implements AutoCloseable {
 
     /** Held during a round of REST requests, and fair so that a node can be drained between two. */
     private final Lock balancerLock = new ReentrantLock(true);
+
+    /** Each round holds the read lock. */
+    private final ReadWriteLock pauseLock = new ReentrantReadWriteLock(true);
 
     private final Set<Integer> balancedNodes;
     private volatile boolean isStopping;
@@ -73,7 +78,12 @@ final class UpgradeLoad implements AutoCloseable {
         var rounds = new AtomicLong();
         Callable<Void> loop = () -> {
             while (!isStopping) {
-                round.run(rounds.get());
+                pauseLock.readLock().lock();
+                try {
+                    round.run(rounds.get());
+                } finally {
+                    pauseLock.readLock().unlock();
+                }
                 rounds.incrementAndGet();
             }
             return null;
@@ -152,6 +162,16 @@ final class UpgradeLoad implements AutoCloseable {
             }
         } finally {
             balancerLock.unlock();
+        }
+    }
+
+    /** Runs an action between the rounds of all clients. */
+    void whilePaused(Runnable action) {
+        pauseLock.writeLock().lock();
+        try {
+            action.run();
+        } finally {
+            pauseLock.writeLock().unlock();
         }
     }
 
