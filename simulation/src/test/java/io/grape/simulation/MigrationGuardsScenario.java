@@ -12,6 +12,8 @@ import io.grape.simulation.node.Defect;
 import io.grape.simulation.workload.SimClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,15 +47,17 @@ class MigrationGuardsScenario {
     })
     void violationOccursOnlyWhenGuardIsDisabled(
             Defect unguardedDefect, Defect baselineDefect, Violation.Invariant invariant) {
-        Violation violation = null;
-        // In the first four schedules, a replayed command stalls the migration before it can create a second owner.
-        long seed = unguardedDefect == Defect.FORGETS_CLOSED_MIGRATIONS ? 4 : 0;
-        while (violation == null && seed < SEEDS) {
-            seed++;
-            violation = run(unguardedDefect, seed).violation();
-        }
-        assertThat(violation).as("violation caused by %s", unguardedDefect).isNotNull();
-        assertThat(violation.invariant()).as(violation.getMessage()).isEqualTo(invariant);
+        // Some schedules violate another invariant first, as when a replayed command stalls the migration.
+        OptionalLong exposing = LongStream.rangeClosed(1, SEEDS)
+                .filter(candidate -> {
+                    Violation violation = run(unguardedDefect, candidate).violation();
+                    return violation != null && violation.invariant() == invariant;
+                })
+                .findFirst();
+        assertThat(exposing)
+                .as("a seed in which %s violates %s", unguardedDefect, invariant)
+                .isPresent();
+        long seed = exposing.getAsLong();
         RunResult guarded = run(baselineDefect, seed);
         assertThat(guarded.violation()).as("seed %d with all guards", seed).isNull();
         assertThat(guarded.stats().committedMigrations() + guarded.stats().abortedMigrations())
