@@ -41,8 +41,8 @@ public final class ClusterUidProposer implements Agent {
     @Override
     @HotPath
     public int doWork() {
-        // Clients bind to the UID, so it must not wait for a retry. A leader has applied any earlier UID soon after
-        // the commit of its first entry.
+        // Clients bind to the UID, so it must not wait for a retry. Only a leader that has committed the first
+        // entry of its term therefore makes an attempt.
         boolean isDue = cluster.clusterUid() == 0
                 && metadata.status().commitIndex() >= metadata.status().readyIndex()
                 && clock.nanoTime() - nextAttemptNs >= 0;
