@@ -83,6 +83,11 @@ final class FaultyFiles implements FileOps {
         }
 
         @Override
+        public boolean isInPlace() throws IOException {
+            return file.isInPlace();
+        }
+
+        @Override
         public long length() throws IOException {
             return file.length();
         }

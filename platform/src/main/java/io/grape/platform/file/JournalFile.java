@@ -18,6 +18,11 @@ public interface JournalFile extends Closeable {
     /** Makes all preceding writes durable. */
     void sync() throws IOException;
 
+    /** Returns whether the path that was opened still leads to this file. Does not allocate on Linux. Thread-safe. */
+    default boolean isInPlace() throws IOException {
+        return true;
+    }
+
     /** Maps the first {@code lengthBytes} bytes of the file. Later writes are visible through the mapping. */
     ByteBuffer map(boolean writable, int lengthBytes) throws IOException;
 

@@ -39,16 +39,15 @@ public final class PlatformFiles implements FileOps {
 
     @Override
     public JournalFile create(Path path) throws IOException {
-        return new PlatformFile(FileChannel.open(
-                path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE));
+        return PlatformFile.open(
+                path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
     @Override
     public JournalFile open(Path path, boolean readOnly) throws IOException {
-        return new PlatformFile(
-                readOnly
-                        ? FileChannel.open(path, StandardOpenOption.READ)
-                        : FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
+        return readOnly
+                ? PlatformFile.open(path, StandardOpenOption.READ)
+                : PlatformFile.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
     @Override
@@ -75,9 +74,26 @@ public final class PlatformFiles implements FileOps {
                 MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
         private final FileChannel channel;
+        private final FileIdentity identity;
 
-        private PlatformFile(FileChannel channel) {
+        private PlatformFile(FileChannel channel, FileIdentity identity) {
             this.channel = channel;
+            this.identity = identity;
+        }
+
+        static PlatformFile open(Path path, StandardOpenOption... options) throws IOException {
+            FileChannel channel = FileChannel.open(path, options);
+            try {
+                return new PlatformFile(channel, FileIdentity.of(path));
+            } catch (IOException e) {
+                channel.close();
+                throw e;
+            }
+        }
+
+        @Override
+        public boolean isInPlace() throws IOException {
+            return identity.isCurrent();
         }
 
         @Override

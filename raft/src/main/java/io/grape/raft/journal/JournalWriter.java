@@ -190,10 +190,16 @@ final class JournalWriter {
         if (willRollSegment()) {
             // Cleared first, so that writing continues in this segment if the disk has no space for another.
             isRollRequested = false;
+            Segment previous = target;
             target = roll();
+            // The new segment may have been created in a directory that replaced the journal's.
+            checkInPlace(previous);
         }
         long framePosition = segments.positionOf(target.sequence(), offset);
         writeFrame(target, frame);
+        if (config.syncPolicy() != SyncPolicy.FORCE) {
+            checkInPlace(target);
+        }
         for (int i = 0; i < dirtyCount; i++) {
             dirty[i].onFlushed(framePosition, target);
         }
@@ -312,8 +318,25 @@ final class JournalWriter {
                 throw failureLatch.recordFailure(
                         "syncing journal segment " + target.path() + " failed; the node must stop", e);
             }
+            if (config.syncPolicy() == SyncPolicy.FORCE) {
+                checkInPlace(target);
+            }
         }
         syncedPosition = to;
+    }
+
+    /** A deleted file still accepts writes and syncs, but a restart would not find them. Precedes every acknowledgement. */
+    private void checkInPlace(Segment target) {
+        try {
+            if (!target.file().isInPlace()) {
+                throw new IOException("it was deleted, moved or replaced while the node was running");
+            }
+        } catch (IOException e) {
+            throw failureLatch.recordFailure(
+                    "the data directory has lost " + target.path()
+                            + "; put the directory back and restart the node, or rebuild it from its peers or a backup",
+                    e);
+        }
     }
 
     private Segment roll() {

@@ -27,7 +27,8 @@ class JournalAllocationTest {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (Journal journal = Journal.open(config)) {
             GroupLog log = journal.group(1);
-            run(journal, log, 1_500);
+            // Over 128 syncs, after which the JDK has specialized the method handle of statx.
+            run(journal, log, 2_500);
             long thread = Thread.currentThread().threadId();
             long baseline = threads.getThreadAllocatedBytes(thread);
             long before = threads.getThreadAllocatedBytes(thread);
