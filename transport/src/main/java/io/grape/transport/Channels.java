@@ -93,7 +93,7 @@ public final class Channels {
     }
 
     /** Returns the host of a {@code host:port} endpoint, without the brackets around an IPv6 address. */
-    static String host(String endpoint) {
+    public static String host(String endpoint) {
         String host = endpoint.substring(0, Math.max(0, endpoint.lastIndexOf(':')));
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }

@@ -240,11 +240,6 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         return driver.ports().admission().refusedSetups();
     }
 
-    /** Returns when the node's certificate expires, in Unix seconds, or 0 without TLS. Thread-safe. */
-    public long certificateExpiry() {
-        return tls == null ? 0 : tls.certificateExpiry();
-    }
-
     /** Returns the number of incoming connections that ended with a TLS error. Thread-safe. */
     public long tlsFailures() {
         return ingress.getFirst().tlsFailures() + raft.tlsFailures() + bulk.tlsFailures();

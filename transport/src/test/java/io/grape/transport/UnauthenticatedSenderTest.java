@@ -110,7 +110,7 @@ class UnauthenticatedSenderTest {
     }
 
     private File[] images() {
-        return node.aeronDirectory().resolve("images").toFile().listFiles();
+        return node.aeronDirectory().resolve("aeron/images").toFile().listFiles();
     }
 
     private DatagramChannel socket(String host) throws IOException {

@@ -7,11 +7,11 @@ import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.journal.JournalBackEnd;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -81,7 +81,7 @@ final class ClusterCommand extends BaseCommand implements Runnable {
                     String journal)
             throws IOException {
         JournalBackEnd backEnd = JournalBackEnd.ofConfigName(journal);
-        Path directory = Files.createDirectories(directoryOption.path());
+        Path directory = PrivateFiles.createDirectories(directoryOption.path());
         Optional<ClusterRecord> existing = ClusterRecord.read(directory);
         if (existing.isPresent() && !existing.get().running().isEmpty()) {
             throw new GrapeException(

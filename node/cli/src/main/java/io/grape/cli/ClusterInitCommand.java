@@ -1,6 +1,7 @@
 package io.grape.cli;
 
 import io.grape.codecs.Principal;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.Role;
 import io.grape.node.config.ConfigPrinter;
 import io.grape.node.config.NodeConfig;
@@ -14,8 +15,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +43,7 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  grape cluster init cluster --hosts db1,db2,db3",
+            "  grape cluster init cluster --hosts db1,db2,db3 --extra-names grape.example.org",
             "  grape cluster init trial --hosts 127.0.0.1,127.0.0.2,127.0.0.3"
         })
 final class ClusterInitCommand extends BaseCommand implements Callable<Integer> {
@@ -88,6 +87,13 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
     @Option(names = "--grpc-port", paramLabel = "PORT", description = "TCP port for gRPC. Default: ${DEFAULT-VALUE}")
     private int grpcPort = 6334;
 
+    @Option(
+            names = "--extra-names",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Further DNS names or IP addresses for every node's certificate, such as a load balancer's")
+    private List<String> extraNames = List.of();
+
     /** A DNS name in lower case, or an IP address in canonical form. */
     private record Host(String name, boolean isAddress) {
         static Host parse(String argument) {
@@ -128,7 +134,7 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
         validate(hosts);
         boolean sharesMachine = hosts.size() > 1 && hosts.stream().allMatch(Host::isLoopback);
         Path data = dataDirectory(sharesMachine);
-        Files.createDirectories(directory);
+        PrivateFiles.restrict(PrivateFiles.createDirectories(directory), err()::println);
         try {
             write(hosts, data, sharesMachine);
         } catch (IOException | RuntimeException ex) {
@@ -254,12 +260,14 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
 
     private void write(List<Host> hosts, Path data, boolean sharesMachine) throws IOException {
         ApiKey.Generated admin = ApiKey.generate("admin", Role.ADMIN, Principal.UNSCOPED, new SecureRandom());
-        Files.writeString(Files.createFile(directory.resolve("admin.key"), mode("rw-------")), admin.token() + "\n");
+        PrivateFiles.replace(directory.resolve("admin.key"), admin.token() + "\n");
         KeyFile.write(directory.resolve("keys.yaml"), List.of(admin.key()));
         for (int nodeId = 1; nodeId <= hosts.size(); nodeId++) {
             String host = hosts.get(nodeId - 1).name();
-            TlsFiles tls = DevelopmentCa.issue(directory, "node-" + nodeId, List.of(host));
-            Path node = Files.createDirectory(directory.resolve(host), mode("rwx------"));
+            List<String> names =
+                    Stream.concat(Stream.of(host), extraNames.stream()).toList();
+            TlsFiles tls = DevelopmentCa.issue(directory, "node-" + nodeId, names);
+            Path node = PrivateFiles.createDirectories(directory.resolve(host));
             Files.copy(tls.ca(), node.resolve("ca.pem"));
             Files.move(Objects.requireNonNull(tls.certificate()), node.resolve("node.pem"));
             Files.move(Objects.requireNonNull(tls.key()), node.resolve("node.key"));
@@ -307,9 +315,5 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
                         bindsAll ? "0.0.0.0" : host.name(),
                         httpPort,
                         grpcPort);
-    }
-
-    private static FileAttribute<?> mode(String permissions) {
-        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
     }
 }

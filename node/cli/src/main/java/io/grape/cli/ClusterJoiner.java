@@ -13,6 +13,8 @@ import io.grape.node.config.PlacementSettings;
 import io.grape.platform.file.DurableFile;
 import io.grape.platform.file.IoErrors;
 import io.grape.transport.SourceAddress;
+import io.grape.transport.tls.TlsContext;
+import io.grape.transport.tls.TlsFiles;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -64,6 +66,11 @@ final class ClusterJoiner {
         String bind = local.aeron().bind();
         int firstPort = port == null ? NodeConfig.DEFAULT_PORT : port;
         ServedNode.checkExposure(local, bind == null ? address + ":" + firstPort : bind);
+        TlsFiles tls = local.operation().security().tlsFor(address + ":" + firstPort);
+        if (tls != null) {
+            // The cluster must not gain a member that cannot start.
+            TlsContext.load(tls, System::nanoTime);
+        }
         try (GrapeClient client = GrapeClient.connect(connection.build());
                 DatagramSocket reserved = bind == null
                         ? reservePort(address, port, seeds.getFirst(), client)

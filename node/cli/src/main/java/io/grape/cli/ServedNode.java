@@ -12,6 +12,7 @@ import io.grape.node.GrapeNode;
 import io.grape.node.NodeEnvironment;
 import io.grape.node.config.HttpSettings;
 import io.grape.node.config.NodeConfig;
+import io.grape.node.config.SecuritySettings;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.server.security.AuditLog;
 import io.grape.server.security.Authenticator;
@@ -114,7 +115,8 @@ public final class ServedNode implements Host, AutoCloseable {
                     : config.port() != http.grpcPort() && isFree(http.host(), config.port()) ? config.port() : 0;
         }
         int grpcPort = http.grpcPort() != HttpSettings.AUTOMATIC ? http.grpcPort() : hasDefaultPort ? GRPC_PORT : 0;
-        TlsFiles files = config.operation().security().tls();
+        SecuritySettings security = config.operation().security();
+        TlsFiles files = security.httpTls() != null ? security.httpTls() : security.tlsFor(config.endpoint());
         KeyManager tls = files == null || http.plainText()
                 ? null
                 : TlsContext.load(files, System::nanoTime).keyManager();
@@ -123,7 +125,7 @@ public final class ServedNode implements Host, AutoCloseable {
                 httpPort,
                 grpcPort,
                 tls,
-                config.operation().security().insecure(),
+                security.insecure(),
                 http.allowedHosts(),
                 http.allowedOrigins(),
                 GatewaySettings.Limits.defaults());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.transport.tls.TlsContext;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
@@ -87,6 +88,20 @@ class ClusterInitTest {
     }
 
     @Test
+    void everyCertificateHasTheExtraNames() {
+        assertThat(init("--hosts 10.0.0.1,10.0.0.2 --extra-names lb.example.org,10.0.0.9"))
+                .isZero();
+
+        for (String host : List.of("10.0.0.1", "10.0.0.2")) {
+            var security = NodeConfigFile.load(directory.resolve(host, "grape.yaml"), Map.of())
+                    .operation()
+                    .security();
+            assertThat(List.of(host, "lb.example.org", "10.0.0.9"))
+                    .allSatisfy(name -> TlsContext.load(security.tlsFor(name + ":1"), () -> 0));
+        }
+    }
+
+    @Test
     void serviceMayBindAPrivilegedPort() {
         assertThat(init("--hosts 10.0.0.1 --http-port 443")).isZero();
 
@@ -114,6 +129,7 @@ class ClusterInitTest {
                 "::1,[::1]",
                 "ca.key",
                 "a --port 0",
+                "a --extra-names lb:443",
                 "a --data=",
                 "a --data /",
                 "a --data .",
@@ -122,7 +138,7 @@ class ClusterInitTest {
                 "a --http-port 6334"
             })
     void invalidArgumentsLeaveNoFiles(String arguments) {
-        assertThat(init("--hosts " + arguments)).isIn(ExitCode.USAGE, ExitCode.FAULT);
+        assertThat(init("--hosts " + arguments)).isIn(ExitCode.USAGE, ExitCode.FAULT, ExitCode.CONFIGURATION);
         assertThat(directory).isEmptyDirectory();
     }
 

@@ -3,6 +3,7 @@ package io.grape.node;
 import io.grape.cluster.recovery.ClusterRecovery;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.file.DurableFile;
@@ -136,6 +137,7 @@ public final class DataDirectory implements AutoCloseable {
         requireSupportedFormat(path);
         try {
             DurableFile.createDirectories(path);
+            restrict(path);
             LockFile lock = LockFile.tryAcquire(path, LOCK_FILE);
             if (lock == null) {
                 throw new GrapeException(
@@ -159,6 +161,15 @@ public final class DataDirectory implements AutoCloseable {
             }
         } catch (IOException ex) {
             throw cannotOpen(path, ex);
+        }
+    }
+
+    /** The root may be a volume that cannot be closed, and the directories of data may be links to other volumes. */
+    private static void restrict(Path path) throws IOException {
+        PrivateFiles.restrict(path, LOG::warn);
+        try (DirectoryStream<Path> children =
+                Files.newDirectoryStream(path, "{journal,checkpoints,collections,snapshots,damaged-*}")) {
+            children.forEach(child -> PrivateFiles.restrict(child, LOG::warn));
         }
     }
 

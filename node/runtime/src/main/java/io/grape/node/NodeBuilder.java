@@ -104,7 +104,8 @@ final class NodeBuilder {
             NodeTransport transport,
             EndpointGuard guard,
             ClusterIdentity clusterIdentity,
-            Authenticator authenticator) {}
+            Authenticator authenticator,
+            CredentialMonitor credentials) {}
 
     /** The agents of a node, and the threads that will run them. */
     private record Assembled(
@@ -155,6 +156,7 @@ final class NodeBuilder {
         ClusterIdentity clusterIdentity = ClusterIdentity.read(config.dataDirectory());
         clusterIdentity.validate(config.nodeId());
         Authenticator authenticator = register(config.operation().security().openAuthenticator(AuditLog.create(clock)));
+        CredentialMonitor credentials = CredentialMonitor.open(config, authenticator, clock);
         EndpointGuard guard = EndpointGuard.check(config);
         DataDirectory data = register(
                 DataDirectory.open(config.dataDirectory(), config.nodeId(), DataDirectory.ClusterParams.of(config)));
@@ -162,7 +164,7 @@ final class NodeBuilder {
         BooleanSupplier isCleanShutdown = () -> isStarted && fatalHandler.failure() == null;
         Storage storage = new StorageOpener(config, environment, data, clusterIdentity, fatalHandler, telemetry)
                 .open(assemblySettings(), bootstrapPolicy, workload, resources, isCleanShutdown);
-        return new Opened(storage, transport.await(), guard, clusterIdentity, authenticator);
+        return new Opened(storage, transport.await(), guard, clusterIdentity, authenticator, credentials);
     }
 
     private Assembled assemble(Opened opened) {
@@ -221,7 +223,7 @@ final class NodeBuilder {
         NodeThreads threads = assembled.threads();
         boolean isNew = node.groups().metadata().status().lastIndex() == 0;
         BooleanSupplier isWarm = isNew ? () -> true : warmCheck(storage.stores());
-        startBackgroundThreads(storage, assembled);
+        startBackgroundThreads(opened, assembled);
         node.pipelines().forEach(pipeline -> pipeline.consensus().placement().setWarmCheck(isWarm));
         HealthMonitor health = healthMonitor(opened, assembled, addPipelines(storage.replicas(), assembled));
         threads.startApply();
@@ -244,7 +246,7 @@ final class NodeBuilder {
         resources.push(threads::prepareToStop);
         telemetry.onStarted(
                 node.pipelines(),
-                ingressMetrics(storage.sessions(), agents.sessions(), agents.ingress(), opened.transport()),
+                ingressMetrics(storage.sessions(), agents.sessions(), agents.ingress(), opened),
                 new NodeShardView(
                         node.groups(),
                         storage.replicas().cluster(),
@@ -253,7 +255,8 @@ final class NodeBuilder {
                 health::localProblems);
     }
 
-    private void startBackgroundThreads(Storage storage, Assembled assembled) {
+    private void startBackgroundThreads(Opened opened, Assembled assembled) {
+        Storage storage = opened.storage();
         NodeAssembly node = assembled.node();
         NodeThreads threads = assembled.threads();
         HostedGroups groups = node.groups();
@@ -270,6 +273,7 @@ final class NodeBuilder {
         storage.stores().indexAgents().forEach(builder -> threads.start(builder, threads.index(groupCount)));
         List<Agent> monitors = new ArrayList<>(assembled.agents().onMonitorThread());
         monitors.add(scrubber);
+        monitors.add(opened.credentials());
         monitors.add(telemetry.budget().disk());
         threads.startMonitor(
                 NodeThreads.composite(monitors.getFirst().roleName(), monitors),
@@ -310,6 +314,7 @@ final class NodeBuilder {
                 opened.storage().replicas().cluster(),
                 foreignPeers,
                 opened.authenticator()::keysDigest,
+                opened.credentials()::problems,
                 probes,
                 admissionCycles,
                 agents.monitoring().monitor().peers()::suspected,
@@ -438,7 +443,8 @@ final class NodeBuilder {
     }
 
     private IngressMetrics ingressMetrics(
-            SessionRegistry registry, SessionManager sessions, InboundAgent ingress, NodeTransport transport) {
+            SessionRegistry registry, SessionManager sessions, InboundAgent ingress, Opened opened) {
+        NodeTransport transport = opened.transport();
         LongAdder gatewayFailures = telemetry.gatewayAuthenticationFailures();
         return new IngressMetrics(
                 registry::size,
@@ -451,7 +457,7 @@ final class NodeBuilder {
                 transport::oversizedRequests,
                 transport::refusedStreams,
                 transport::tlsFailures,
-                transport::certificateExpiry,
+                opened.credentials()::certificateExpiry,
                 ingress.routingMetrics());
     }
 
@@ -508,7 +514,7 @@ final class NodeBuilder {
             driver = DriverConfig.external(Path.of(directory));
         }
         return TransportConfig.of(config.nodeId(), config.bindEndpoint(), List.of())
-                .withTls(config.operation().security().tls())
+                .withTls(config.operation().security().tlsFor(config.endpoint()))
                 .withDriver(driver)
                 .withIpcIngress(true)
                 .withFaults(environment.linkFaults());

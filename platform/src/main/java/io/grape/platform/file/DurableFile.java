@@ -7,14 +7,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Set;
 
 /**
  * Crash-safe replacement of small files and creation of directories. After a crash, a replaced file has either its
- * old or its new content. Callers must not replace the same file concurrently.
+ * old or its new content. What is created here is closed to other users. Callers must not replace the same file concurrently.
  */
 public final class DurableFile {
+    static final FileAttribute<?> PRIVATE_FILE =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+    private static final FileAttribute<?> PRIVATE_DIRECTORY =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+
     private DurableFile() {}
 
     /**
@@ -26,7 +34,9 @@ public final class DurableFile {
     public static void replace(Path directory, String name, ByteBuffer content) throws IOException {
         Path temporary = directory.resolve(name + ".tmp");
         try (FileChannel channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+                temporary,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE),
+                PRIVATE_FILE)) {
             while (content.hasRemaining()) {
                 channel.write(content);
             }
@@ -55,7 +65,7 @@ public final class DurableFile {
             missing.push(ancestor);
             ancestor = ancestor.getParent();
         }
-        Files.createDirectories(directory);
+        Files.createDirectories(directory, PRIVATE_DIRECTORY);
         for (Path created : missing) {
             Path parent = created.getParent();
             if (parent != null) {

@@ -71,6 +71,10 @@ public record Problem(Kind kind, int nodeId, int groupId, int collectionId, bool
         OTHER_CLUSTER,
         /** Two nodes have had different API keys for over a minute. */
         KEYS_DIFFER,
+        /** A node cannot reload its key file, so a removed key may still work there. */
+        KEYS_STALE,
+        /** A node has rejected its new TLS files, and uses the previous ones. */
+        CERTIFICATE_STALE,
         /** Two nodes run different major JDKs, whose Unicode tables can split text into different tokens. */
         JDKS_DIFFER,
         /** A replica has skipped a committed write that it could not decode or apply. */

@@ -343,6 +343,9 @@ public final class BackupRepository implements AutoCloseable {
                         .plusMillis(1))
                 .reduce(now, (a, b) -> a.isAfter(b) ? a : b);
         String id = TIME.format(time) + "-%08x".formatted(new SecureRandom().nextInt());
+        // Earlier releases left these open. The location itself may hold the files of others.
+        store.restrict(BACKUPS);
+        store.restrict(CHUNKS);
         store.put(key(id, MARKER), (now + "\n").getBytes(StandardCharsets.UTF_8));
         return id;
     }

@@ -1,6 +1,7 @@
 package io.grape.backup;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.DurableFile;
 import io.grape.platform.file.IoErrors;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Stores objects as files. Directories are created by the first write. */
 record DirectoryStore(Path root) implements ObjectStore {
@@ -25,6 +27,11 @@ record DirectoryStore(Path root) implements ObjectStore {
         } catch (IOException ex) {
             throw failure("write", key, ex);
         }
+    }
+
+    @Override
+    public void restrict(String folder) {
+        PrivateFiles.restrict(root.resolve(folder), LoggerFactory.getLogger(DirectoryStore.class)::warn);
     }
 
     @Override

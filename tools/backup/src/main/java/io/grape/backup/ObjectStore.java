@@ -27,4 +27,7 @@ interface ObjectStore extends AutoCloseable {
 
     @Override
     default void close() {}
+
+    /** Closes an existing folder to other local users, if the store has such permissions. */
+    default void restrict(String folder) {}
 }

@@ -5,6 +5,7 @@ import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.format.ExportFile;
 import io.grape.model.Checks;
@@ -32,6 +33,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.zip.GZIPOutputStream;
+import org.agrona.IoUtil;
+import org.slf4j.LoggerFactory;
 
 /**
  * Exports a collection's schema and points to a file, from which an {@link Import} reproduces them exactly.
@@ -111,9 +114,10 @@ public final class Export {
         Iterable<Hit> points = () -> hasKeys
                 ? new KeyedExportCursor(source, filter, total, listener)
                 : new ExportCursor(source, filter, groups, total, listener);
-        String owner =
-                ProcessHandle.current().pid() + "-" + Thread.currentThread().threadId();
-        Path partial = file.resolveSibling("." + file.getFileName() + "." + owner);
+        // The Parquet library creates its file under the umask.
+        Path directory = Files.createTempDirectory(file.toAbsolutePath().resolveSibling(""), ".grape-export");
+        directory.toFile().deleteOnExit();
+        Path partial = directory.resolve("partial");
         partial.toFile().deleteOnExit();
         try {
             long count = name.endsWith(".parquet")
@@ -122,10 +126,11 @@ public final class Export {
             try (FileChannel written = FileChannel.open(partial, StandardOpenOption.WRITE)) {
                 written.force(true);
             }
+            PrivateFiles.restrict(partial, LoggerFactory.getLogger(Export.class)::warn);
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
             return count;
         } finally {
-            Files.deleteIfExists(partial);
+            IoUtil.delete(directory.toFile(), true);
         }
     }
 

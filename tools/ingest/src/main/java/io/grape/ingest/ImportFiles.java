@@ -1,6 +1,7 @@
 package io.grape.ingest;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.format.InputRow;
 import io.grape.ingest.format.Inputs;
@@ -141,7 +142,7 @@ public final class ImportFiles implements AutoCloseable {
     /** Returns the user's state directory, creating it if necessary. */
     static Path stateDirectory() throws IOException {
         String base = System.getenv().getOrDefault("XDG_STATE_HOME", System.getProperty("user.home") + "/.local/state");
-        return Files.createDirectories(Path.of(base, "grape"));
+        return PrivateFiles.createDirectories(Path.of(base, "grape"));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.format.RowReader;
 import io.grape.ingest.remote.RemoteCollection;
@@ -140,7 +141,7 @@ public final class Migrate {
 
     private IngestSettings settings(UUID run) throws IOException {
         Path directory =
-                stateDirectory == null ? ImportFiles.stateDirectory() : Files.createDirectories(stateDirectory);
+                stateDirectory == null ? ImportFiles.stateDirectory() : PrivateFiles.createDirectories(stateDirectory);
         return new IngestSettings(
                 Import.DEFAULT_IN_FLIGHT,
                 maxRate,

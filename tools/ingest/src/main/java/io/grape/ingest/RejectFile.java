@@ -1,5 +1,6 @@
 package io.grape.ingest;
 
+import io.grape.codecs.PrivateFiles;
 import io.grape.ingest.format.InputRow;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -11,6 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonEncoding;
 import tools.jackson.core.JsonGenerator;
@@ -61,8 +63,10 @@ final class RejectFile implements Closeable {
         line.write('\n');
         OutputStream target = out;
         if (target == null) {
-            target = new BufferedOutputStream(Channels.newOutputStream(
-                    FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND)));
+            target = new BufferedOutputStream(Channels.newOutputStream(FileChannel.open(
+                    path,
+                    Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+                    PrivateFiles.mode(path, PrivateFiles.FILE))));
             out = target;
         }
         line.writeTo(target);

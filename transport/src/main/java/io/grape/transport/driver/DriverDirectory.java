@@ -2,6 +2,7 @@ package io.grape.transport.driver;
 
 import io.aeron.CncFileDescriptor;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
 import java.io.File;
 import java.io.IOException;
@@ -100,6 +101,20 @@ final class DriverDirectory {
         } catch (IOException e) {
             throw new GrapeException(ErrorCode.IO_FAILURE, "aeronDirectory: cannot inspect " + directory + ": " + e, e);
         }
+    }
+
+    /**
+     * Replaces a directory with an empty private one, and returns the subdirectory for Aeron. Aeron recreates its own
+     * directory under the umask, and another user could open its files before a later chmod. Clients need only the link to
+     * the CnC file, because the driver tells them the paths of its buffers.
+     */
+    static Path create(Path directory) throws IOException {
+        Path real = directory.toFile().getCanonicalFile().toPath();
+        IoUtil.delete(real.toFile(), true);
+        PrivateFiles.createDirectories(real.resolveSibling(""));
+        // Fails if another user has created it meanwhile.
+        Files.createDirectory(real, PrivateFiles.mode(real, PrivateFiles.DIRECTORY));
+        return real.resolve("aeron");
     }
 
     /** Returns whether a driver may still use a directory. */

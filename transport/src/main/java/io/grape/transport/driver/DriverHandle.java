@@ -1,6 +1,7 @@
 package io.grape.transport.driver;
 
 import io.aeron.Aeron;
+import io.aeron.CncFileDescriptor;
 import io.aeron.Image;
 import io.aeron.Publication;
 import io.aeron.driver.MediaDriver;
@@ -8,6 +9,7 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.AeronException;
 import io.grape.codecs.FaultException;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import java.io.IOException;
@@ -221,6 +223,7 @@ public final class DriverHandle implements AutoCloseable {
             if (!Files.isDirectory(directory)) {
                 throw driverUnavailable(directory, "directory does not exist", null);
             }
+            PrivateFiles.report(directory, LOG::warn);
             Hooks hooks = new Hooks(false, clocks);
             long timeoutMs =
                     EMBEDDED.containsKey(directory) ? ClientLivenessMonitor.NO_TIMEOUT_MS : EXTERNAL_TIMEOUT_MS;
@@ -269,6 +272,7 @@ public final class DriverHandle implements AutoCloseable {
                     hooks);
         } catch (RuntimeException e) {
             CloseHelper.quietCloseAll(driver, selector, lock);
+            IoUtil.delete(directory.toFile(), true);
             throw e;
         }
     }
@@ -296,7 +300,6 @@ public final class DriverHandle implements AutoCloseable {
     private static MediaDriver launch(DriverConfig config, Path directory, IdleStrategies idleStrategies, Hooks hooks) {
         DriverEndpoints endpoints = idleStrategies.endpoints();
         MediaDriver.Context context = configureBuffers(new MediaDriver.Context(), config.socketBufferLength())
-                .aeronDirectoryName(directory.toString())
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
                 .warnIfDirectoryExists(false)
@@ -326,10 +329,14 @@ public final class DriverHandle implements AutoCloseable {
         } else {
             endpoints.install(context, hooks.portTracker(), hooks.ports());
         }
+        MediaDriver driver = null;
         try {
-            return MediaDriver.launch(context);
-        } catch (RuntimeException e) {
-            IoUtil.delete(directory.toFile(), true);
+            Path files = DriverDirectory.create(directory);
+            driver = MediaDriver.launch(context.aeronDirectoryName(files.toString()));
+            Files.createLink(directory.resolve(CncFileDescriptor.CNC_FILE), files.resolve(CncFileDescriptor.CNC_FILE));
+            return driver;
+        } catch (IOException | RuntimeException e) {
+            CloseHelper.quietClose(driver);
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
@@ -561,15 +568,14 @@ public final class DriverHandle implements AutoCloseable {
     /** Drains pending work in invoker mode, then closes the client and any embedded driver. Idempotent. */
     @Override
     public void close() {
-        if (driver != null) {
-            EMBEDDED.remove(directory, this);
-        }
+        boolean ownsDirectory = EMBEDDED.remove(directory, this);
         resolver.disableDeepIdle();
         for (int cycle = 0; cycle < MAX_DRAIN_CYCLES && !aeron.isClosed() && doWork() > 0; cycle++) {
             Thread.onSpinWait();
         }
         // A closed client must not keep its node reachable.
         host = null;
-        CloseHelper.closeAll(aeron, driver, selector, lock);
+        AutoCloseable files = ownsDirectory ? () -> IoUtil.delete(directory.toFile(), true) : null;
+        CloseHelper.closeAll(aeron, driver, files, selector, lock);
     }
 }

@@ -1,6 +1,7 @@
 package io.grape.transport.tls;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -92,7 +92,7 @@ public final class DevelopmentCa {
         Path caKey = directory.resolve("ca.key");
         try {
             byte[] names = alternativeNames(hosts);
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
             if (!Files.exists(ca) && !Files.exists(caKey)) {
                 createAuthority(directory);
             }
@@ -147,7 +147,7 @@ public final class DevelopmentCa {
     private static byte[] alternativeNames(List<String> hosts) throws IOException, CertificateException {
         List<byte[]> names = new ArrayList<>();
         for (String host : hosts) {
-            if (host.matches("\\d+(\\.\\d+){3}|.*:.*:.*")) {
+            if (HostCheck.isAddress(host)) {
                 names.add(der(IP_ADDRESS, InetAddress.getByName(host).getAddress()));
             } else if (host.matches("(\\*\\.)?[A-Za-z0-9][A-Za-z0-9.-]*")) {
                 names.add(der(DNS_NAME, host.getBytes(StandardCharsets.US_ASCII)));
@@ -207,14 +207,13 @@ public final class DevelopmentCa {
     }
 
     private static TlsFiles save(Path directory, String name, KeyPair keys, byte[] certificate) throws IOException {
-        // A temporary file is readable only by its owner.
-        Path key = Files.writeString(
-                Files.createTempFile(directory, name, ".tmp"),
-                pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
-        return new TlsFiles(
-                directory.resolve("ca.pem"),
-                Files.writeString(directory.resolve(name + ".pem"), pem("CERTIFICATE", certificate)),
-                Files.move(key, directory.resolve(name + ".key"), StandardCopyOption.ATOMIC_MOVE));
+        Path key = directory.resolve(name + ".key");
+        Path pem = directory.resolve(name + ".pem");
+        if (!Files.exists(pem)) {
+            Files.createFile(pem, PrivateFiles.mode(pem, "rw-r--r--"));
+        }
+        PrivateFiles.replace(key, pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
+        return new TlsFiles(directory.resolve("ca.pem"), Files.writeString(pem, pem("CERTIFICATE", certificate)), key);
     }
 
     private static String pem(String label, byte[] der) {

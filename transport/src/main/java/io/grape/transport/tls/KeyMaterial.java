@@ -44,13 +44,16 @@ record KeyMaterial(
         @Nullable PrivateKey key) {
     private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
 
-    /** Reads the files, and throws {@code INVALID_CONFIGURATION} unless the key belongs to the certificate. */
+    /** Reads the files, and throws {@code INVALID_CONFIGURATION} unless the key belongs to the certificate, and that to the host. */
     static KeyMaterial read(TlsFiles files) {
         List<X509Certificate> authorities = certificates(files.ca());
         if (files.certificate() == null || files.key() == null) {
             return new KeyMaterial(authorities, List.of(), null);
         }
         List<X509Certificate> chain = certificates(files.certificate());
+        if (files.host() != null) {
+            HostCheck.run(files.certificate(), chain.getFirst(), files.host());
+        }
         return new KeyMaterial(
                 authorities, chain, privateKey(files.key(), chain.getFirst().getPublicKey()));
     }

@@ -13,6 +13,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
@@ -29,8 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates TLS engines from the current contents of {@link TlsFiles}.
  *
- * <p>The files are checked when they are used, at most once per second. If they are unusable, for example because only
- * one of the certificate and the key has been replaced so far, the previous contents stay in effect. Thread-safe.
+ * <p>The files are checked when they are used, at most once per second. If they are unusable, for example because the
+ * certificate is another host's, or its key has not been replaced yet, the previous contents stay in effect. Thread-safe.
  */
 public final class TlsContext {
     static final long RELOAD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -47,6 +48,7 @@ public final class TlsContext {
     private KeyMaterial previous;
     private int generation;
     private long lastCheckNs;
+    private Optional<String> reloadFailure = Optional.empty();
 
     private TlsContext(TlsFiles files, NanoClock clock, List<String> contents, KeyMaterial material) {
         this.files = files;
@@ -117,14 +119,22 @@ public final class TlsContext {
                 .orElse(0);
     }
 
+    /** Returns why the files' current contents are not in effect, if they are not. May read the files. */
+    public synchronized Optional<String> reloadFailure() {
+        material();
+        return reloadFailure;
+    }
+
     private void reload() {
         try {
             KeyMaterial next = read(files);
             previous = current;
             current = next;
             generation++;
+            reloadFailure = Optional.empty();
             LOG.info("TLS files reloaded: {}", files);
         } catch (GrapeException e) {
+            reloadFailure = Optional.of(String.valueOf(e.getMessage()));
             LOG.error("TLS reload failed, keeping the previous certificates: {}", e.getMessage());
         }
     }

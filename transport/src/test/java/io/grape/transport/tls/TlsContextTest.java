@@ -2,6 +2,7 @@ package io.grape.transport.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TlsContextTest {
     private static final List<String> HOSTS = List.of("localhost", "::1");
@@ -75,5 +78,36 @@ class TlsContextTest {
         assertThatThrownBy(() -> DevelopmentCa.issue(directory, "ca", HOSTS)).hasMessageContaining("other than 'ca'");
         assertThatThrownBy(() -> DevelopmentCa.issue(directory, "node", List.of("db:9410")))
                 .hasMessageContaining("without a port");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "db1.example.org, DB1.example.org, true",
+        "db1.example.org, db2.example.org, false",
+        "db1.example.org, db1, false",
+        "db1.example.org, db1xexample.org, false",
+        "*.example.org, db1.example.org, true",
+        "*.example.org, a.db1.example.org, false",
+        "*.example.org, example.org, false",
+        "10.0.0.1, 10.0.0.1, true",
+        "10.0.0.1, 10.0.0.2, false",
+        "localhost, 127.0.0.1, false",
+        "fd00::2, fd00:0:0:0:0:0:0:2, true",
+        "fd00:0:0:0:0:0:0:2, fd00::2, true",
+        // The common name counts only without a DNS name.
+        "10.0.0.1, node, true",
+        "db1, node, false"
+    })
+    void certificateMustNameTheHost(String issuedFor, String host, boolean isAccepted) {
+        TlsFiles issued = DevelopmentCa.issue(directory, "node", List.of(issuedFor));
+        var files = new TlsFiles(issued.ca(), issued.certificate(), issued.key(), host);
+
+        Throwable failure = catchThrowable(() -> TlsContext.load(files, () -> 0));
+
+        if (isAccepted) {
+            assertThat(failure).isNull();
+        } else {
+            assertThat(failure).hasMessageContaining("this node's host is " + host);
+        }
     }
 }

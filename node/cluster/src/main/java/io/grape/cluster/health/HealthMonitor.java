@@ -37,6 +37,7 @@ public final class HealthMonitor implements Agent {
     private final ClusterState cluster;
     private final ForeignPeers foreignPeers;
     private final IntPredicate isDiverged;
+    private final Supplier<List<Problem>> otherProblems;
     private final LinkMonitor links;
     private final QuorumWatch quorums;
     private final ProgressCheck progress;
@@ -55,6 +56,7 @@ public final class HealthMonitor implements Agent {
      * @param cluster the state of the metadata group
      * @param foreignPeers the senders from other clusters
      * @param keysDigest supplies the digest of the key file, or 0
+     * @param otherProblems supplies what the runtime has found, such as outdated keys
      * @param pipelines the probe of each pipeline, by number
      * @param admission the duty cycles of the admission thread
      * @param suspected supplies the peers that the failure detector suspects
@@ -68,6 +70,7 @@ public final class HealthMonitor implements Agent {
             ClusterState cluster,
             ForeignPeers foreignPeers,
             LongSupplier keysDigest,
+            Supplier<List<Problem>> otherProblems,
             List<PipelineProbe> pipelines,
             DutyCycles admission,
             Supplier<Set<Integer>> suspected,
@@ -82,6 +85,7 @@ public final class HealthMonitor implements Agent {
         this.cluster = sources.cluster();
         this.foreignPeers = sources.foreignPeers();
         this.isDiverged = sources.isDiverged();
+        this.otherProblems = sources.otherProblems();
         this.links = sources.links();
         this.quorums = new QuorumWatch(groups.nodeId());
         this.progress = new ProgressCheck(
@@ -115,6 +119,7 @@ public final class HealthMonitor implements Agent {
         }
         problems.addAll(foreignPeers.problems(groups.nodeId()));
         problems.addAll(reports.differences());
+        problems.addAll(otherProblems.get());
         sampled = problems;
 
         // A report of a brief state, such as a leadership transfer, would outlast it.

@@ -4,6 +4,7 @@ import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
@@ -52,6 +53,7 @@ import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates the data directory of a new single-node cluster from that of a stopped node, which may be damaged.
@@ -129,6 +131,7 @@ public final class ClusterRecovery {
                     !to.toFile().getCanonicalFile().toPath().startsWith(from.toRealPath()),
                     to + " is inside " + from + "; specify a directory outside it");
             DurableFile.createDirectories(to);
+            PrivateFiles.restrict(to, LoggerFactory.getLogger(ClusterRecovery.class)::warn);
             DurableFile.replace(to, StoredCheckpoints.UNFINISHED_MARKER, ByteBuffer.allocate(0));
             Result result;
             try (var report = new RecoveryReport(Files.newBufferedWriter(to.resolve(REPORT_FILE)))) {

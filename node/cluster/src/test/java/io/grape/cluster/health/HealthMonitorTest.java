@@ -114,6 +114,7 @@ class HealthMonitorTest {
                 state.cluster(),
                 new ForeignPeers(() -> nowNs),
                 () -> 0,
+                List::of,
                 List.of(probe, probe),
                 new DutyCycles(),
                 Set::of,

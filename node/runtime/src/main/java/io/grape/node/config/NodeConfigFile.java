@@ -216,6 +216,7 @@ public final class NodeConfigFile {
         requireEffect(config, "cluster.initial-groups", !config.groups().isFixed(), "cluster.groups is not 0");
         requireEffect(config, "http.", operation.http().enabled(), "http.enabled is false");
         requireEffect(config, "http.plain-text", operation.security().tls() != null, "tls.certificate is not set");
+        requireEffect(config, "http.certificate", !operation.http().plainText(), "http.plain-text is true");
         requireEffect(config, "index.", config.index().enabled(), "index.enabled is false");
         requireEffect(config, "sync.interval-ms", config.syncPolicy() == SyncPolicy.ASYNC, "sync.policy is not async");
 

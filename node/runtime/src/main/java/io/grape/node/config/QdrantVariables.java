@@ -44,7 +44,8 @@ public final class QdrantVariables {
             if (!(isService || name.equalsIgnoreCase(PEER_TLS)) || isOff(value)) {
                 return;
             }
-            if (settings.security().tls() == null) {
+            if (settings.security().tls() == null
+                    && !(isService && settings.security().httpTls() != null)) {
                 throw NodeConfig.invalid(name + " asks for TLS, but none is configured;"
                         + " set tls.certificate, tls.key and tls.ca, or unset the variable");
             }

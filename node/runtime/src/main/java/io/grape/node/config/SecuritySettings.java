@@ -5,6 +5,7 @@ import io.grape.server.security.Authenticator;
 import io.grape.server.security.KeyAuthenticator;
 import io.grape.server.security.ServerKey;
 import io.grape.store.config.Setting;
+import io.grape.transport.Channels;
 import io.grape.transport.tls.TlsFiles;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -42,10 +43,22 @@ public record SecuritySettings(
 
         @Setting(key = "tls.ca", description = "PEM certificates of the CAs that sign the certificates of nodes")
         @Nullable
-        Path ca) {
+        Path ca,
+
+        @Setting(
+                key = "http.certificate",
+                description = "PEM certificate chain for REST and gRPC, in place of tls.certificate")
+        @Nullable
+        Path httpCertificate,
+
+        @Setting(key = "http.key", description = "Unencrypted PKCS #8 PEM key of http.certificate") @Nullable
+        Path httpKey) {
 
     /** Validates the settings. */
     public SecuritySettings {
+        if ((httpCertificate == null) != (httpKey == null)) {
+            throw NodeConfig.invalid("http.certificate and http.key must be set together");
+        }
         if ((certificate == null) != (ca == null) || (key == null) != (ca == null)) {
             throw NodeConfig.invalid(
                     "tls.certificate, tls.key and tls.ca must be set together; 'grape certs' creates them for development");
@@ -60,12 +73,24 @@ public record SecuritySettings(
                 false,
                 tls == null ? null : tls.certificate(),
                 tls == null ? null : tls.key(),
-                tls == null ? null : tls.ca());
+                tls == null ? null : tls.ca(),
+                null,
+                null);
     }
 
-    /** Returns the certificate, key and CA of all listeners, or null for plain text without peer authentication. */
+    /** Returns the certificate, key and CA of the node, or null for plain text without peer authentication. */
     public @Nullable TlsFiles tls() {
         return ca == null ? null : new TlsFiles(ca, certificate, key);
+    }
+
+    /** Like {@link #tls}, but the certificate must name the host of the node's {@code host:port}. */
+    public @Nullable TlsFiles tlsFor(String endpoint) {
+        return ca == null ? null : new TlsFiles(ca, certificate, key, Channels.host(endpoint));
+    }
+
+    /** Returns the files that only REST and gRPC use, or null. The node does not know their CA, or the names that clients use. */
+    public @Nullable TlsFiles httpTls() {
+        return httpCertificate == null ? null : new TlsFiles(httpCertificate, httpCertificate, httpKey);
     }
 
     /** Returns whether clients need an API key. */

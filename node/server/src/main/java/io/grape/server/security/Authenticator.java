@@ -1,6 +1,7 @@
 package io.grape.server.security;
 
 import io.grape.codecs.Principal;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,11 @@ public interface Authenticator extends AutoCloseable {
     /** Returns a digest of the loaded key file that ignores its order and layout, or 0 if there is none. Thread-safe. */
     default long keysDigest() {
         return 0;
+    }
+
+    /** Returns why the credentials in effect are outdated, if they are. Thread-safe. */
+    default Optional<String> reloadFailure() {
+        return Optional.empty();
     }
 
     /** Stops updating the credentials. */

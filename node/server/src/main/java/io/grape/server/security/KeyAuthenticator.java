@@ -12,6 +12,7 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +38,7 @@ public final class KeyAuthenticator implements Authenticator {
 
     private final ScheduledExecutorService reloader;
     private volatile Keys keys;
+    private volatile Optional<String> reloadFailure = Optional.empty();
 
     /**
      * A key and its principal. Reused across reloads only if the key is unchanged, so a replaced key has a new
@@ -135,9 +137,19 @@ public final class KeyAuthenticator implements Authenticator {
                         file,
                         next.byName().size());
             }
+            reloadFailure = Optional.empty();
         } catch (GrapeException e) {
-            LOG.error("API key reload failed, keeping the previous keys: file={} error={}", file, e.getMessage());
+            Optional<String> failure = Optional.of(String.valueOf(e.getMessage()));
+            if (!failure.equals(reloadFailure)) {
+                LOG.error("API key reload failed, keeping the previous keys: file={} error={}", file, e.getMessage());
+            }
+            reloadFailure = failure;
         }
+    }
+
+    @Override
+    public Optional<String> reloadFailure() {
+        return reloadFailure;
     }
 
     @Override

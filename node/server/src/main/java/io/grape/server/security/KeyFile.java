@@ -2,6 +2,7 @@ package io.grape.server.security;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.DurableFile;
@@ -10,9 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -109,7 +107,7 @@ public final class KeyFile {
         return new GrapeException(ErrorCode.INVALID_CONFIGURATION, file + ": " + reason);
     }
 
-    /** Atomically and durably creates or replaces a key file. */
+    /** Atomically and durably creates or replaces a key file, which keeps its owner. */
     public static void write(Path file, List<ApiKey> keys) throws IOException {
         List<Map<String, Object>> entries = new ArrayList<>();
         for (ApiKey key : keys) {
@@ -124,15 +122,6 @@ public final class KeyFile {
             entries.add(item);
         }
         String text = new Dump(DumpSettings.builder().build()).dumpToString(Map.of("keys", entries));
-        Path temporary = file.resolveSibling(file.getFileName() + ".next");
-        Files.deleteIfExists(temporary);
-        Path directory = file.toAbsolutePath().resolveSibling("");
-        if (Files.getFileStore(directory).supportsFileAttributeView("posix")) {
-            Files.createFile(
-                    temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        }
-        Files.writeString(temporary, text, StandardOpenOption.CREATE, StandardOpenOption.SYNC);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        DurableFile.syncDirectory(directory);
+        DurableFile.syncDirectory(PrivateFiles.replace(file, text).resolveSibling(""));
     }
 }

@@ -7,6 +7,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Map;
+import java.util.Optional;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +119,11 @@ public final class ServerKey {
             @Override
             public long keysDigest() {
                 return others == null ? 0 : others.keysDigest();
+            }
+
+            @Override
+            public Optional<String> reloadFailure() {
+                return others == null ? Optional.empty() : others.reloadFailure();
             }
 
             @Override

@@ -1,6 +1,7 @@
 package io.grape.cli.demo.cluster;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,7 +79,7 @@ public record ClusterRecord(List<Member> members) {
             nodes.add(node);
         }
         String text = new Dump(DumpSettings.builder().build()).dumpToString(Map.of("nodes", nodes));
-        Files.writeString(directory.resolve(FILE_NAME), text);
+        PrivateFiles.replace(directory.resolve(FILE_NAME), text);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.grape.cli.demo.cluster;
 
 import io.grape.client.ClientConfig;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.EndpointGuard;
 import io.grape.server.security.ServerKey;
@@ -22,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Manages a cluster of local node processes. Nodes are numbered from 1, and each has its own configuration, data
@@ -93,7 +95,8 @@ public final class LocalCluster implements AutoCloseable {
 
     private NodeProcess prepare(int nodeId) throws IOException {
         grpcPorts.add(freePort());
-        Path directory = Files.createDirectories(spec.directory().resolve("node-" + nodeId));
+        Path directory = PrivateFiles.createDirectories(spec.directory().resolve("node-" + nodeId));
+        PrivateFiles.restrict(directory, LoggerFactory.getLogger(LocalCluster.class)::warn);
         List<String> command = new ArrayList<>(hosts.command(nodeId, spec.program()));
         command.addAll(
                 List.of("serve", "--config", NodeProcess.configFile(directory).toString()));
