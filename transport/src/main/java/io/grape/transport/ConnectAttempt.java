@@ -5,6 +5,7 @@ import io.aeron.Image;
 import io.aeron.Publication;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
+import io.aeron.exceptions.RegistrationException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
@@ -82,7 +83,13 @@ final class ConnectAttempt implements AutoCloseable {
                 subscriptionId = aeron.asyncAddSubscription(Channels.responseUri(spec.endpoint()), StreamId.EGRESS);
                 return true;
             }
-            subscription = aeron.getSubscription(subscriptionId);
+            try {
+                subscription = aeron.getSubscription(subscriptionId);
+            } catch (RegistrationException failed) {
+                // The driver has nothing to remove, and would log the attempt as an error.
+                subscriptionId = NONE;
+                throw failed;
+            }
             return subscription != null;
         }
         if (publicationId == NONE) {

@@ -1,6 +1,7 @@
 package io.grape.transport.driver;
 
 import io.aeron.exceptions.AeronException;
+import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
@@ -48,8 +49,10 @@ final class ThrottledErrorHandler implements ErrorHandler {
         if (observations.size() > MAX_DISTINCT_ERRORS) {
             observations.pollFirstEntry();
         }
-        if (failure instanceof AeronException aeronException
-                && aeronException.category() == AeronException.Category.WARN) {
+        // On Kubernetes, the name of a peer does not resolve while it restarts.
+        if (failure.getCause() instanceof UnknownHostException
+                || (failure instanceof AeronException aeronException
+                        && aeronException.category() == AeronException.Category.WARN)) {
             log.warn("Aeron warning: {} count={}", message, count);
         } else {
             log.error("Aeron error: {} count={}", message, count, failure);
