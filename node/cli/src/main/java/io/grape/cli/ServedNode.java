@@ -204,6 +204,14 @@ public final class ServedNode implements Host, AutoCloseable {
     }
 
     @Override
+    public void onRequest(String protocol, String route, String status, String collection, long durationNs) {
+        GrapeNode started = node;
+        if (started != null) {
+            started.apiMetrics().record(protocol, route, status, collection, durationNs);
+        }
+    }
+
+    @Override
     public void onShed() {
         GrapeNode started = node;
         if (started != null) {

@@ -303,7 +303,7 @@ class HttpSecurityTest {
         }
     }
 
-    private static SSLContext trusting(Path ca) throws Exception {
+    static SSLContext trusting(Path ca) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         try (var in = Files.newInputStream(ca)) {

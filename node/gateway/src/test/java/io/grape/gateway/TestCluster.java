@@ -31,6 +31,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 
@@ -163,6 +164,11 @@ public final class TestCluster implements AutoCloseable {
             }
 
             @Override
+            public void onRequest(String protocol, String route, String status, String collection, long durationNs) {
+                node(id).apiMetrics().record(protocol, route, status, collection, durationNs);
+            }
+
+            @Override
             public void onShed() {
                 node(id).countShedRead();
             }
@@ -212,6 +218,17 @@ public final class TestCluster implements AutoCloseable {
         }
         return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
                 .join();
+    }
+
+    /** Returns the sum of node 0's series whose line starts with the name and contains all the parts. */
+    public double metric(String name, String... parts) {
+        return node(0).statusPages()
+                .get("/metrics", "")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name) && Stream.of(parts).allMatch(line::contains))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
     }
 
     /** Stops a node and its gateway. */

@@ -8,6 +8,7 @@ import io.grape.codecs.sbe.ErrorReason;
 import io.grape.node.assembly.LocalReplicas;
 import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.BootstrapPolicy;
+import io.grape.server.metrics.ApiMetrics;
 import io.grape.server.status.StatusPages;
 import io.grape.store.checkpoint.CheckpointCounters;
 import io.grape.store.group.HostedGroups;
@@ -160,6 +161,11 @@ public final class GrapeNode implements AutoCloseable {
     /** Adds a read that a gateway rejected because of overload to the node's metrics. Thread-safe. */
     public void countShedRead() {
         Objects.requireNonNull(telemetry).gatewayShedReads().increment();
+    }
+
+    /** Returns the metrics in which a gateway records its requests. Thread-safe. */
+    public ApiMetrics apiMetrics() {
+        return Objects.requireNonNull(telemetry).requests().api();
     }
 
     /** Returns the version of Grape. */

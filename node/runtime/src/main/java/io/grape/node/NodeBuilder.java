@@ -177,6 +177,7 @@ final class NodeBuilder {
         ClusterIdFilter filter = clusterFilter(opened.clusterIdentity(), groups);
         transport.setClusterFilter(filter);
         telemetry.setGroups(replicas::views, groups::isMember);
+        telemetry.requests().api().setCatalog(() -> groups.metadata().state().catalog());
         telemetry.register(new QueryMetrics(
                 config.queryWorkers(),
                 node.queries().counters(),

@@ -1,9 +1,12 @@
 package io.grape.gateway.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.grape.gateway.core.Access;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.http.Reply;
 import io.grape.gateway.http.Route;
+import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.net.URL;
 import java.util.List;
@@ -30,8 +33,22 @@ public final class ConsoleRoutes {
     /** Returns the routes under {@code /dashboard}. */
     public static List<Route> routes() {
         return List.of(
-                new Route("GET", "/dashboard", Access.PUBLIC, _ -> file("index.html")),
+                new Route("GET", "/dashboard", Access.PUBLIC, call -> index(call.rawPath())),
                 new Route("GET", "/dashboard/{file}", Access.PUBLIC, call -> file(call.path("file"))));
+    }
+
+    /** Links are relative, because a proxy may add a prefix. Without a trailing slash, they start one level higher. */
+    private static Reply index(String path) {
+        Reply page = file("index.html");
+        return path.endsWith("/")
+                ? page
+                : new Reply(page.status(), page.headers(), out -> {
+                    ByteArrayOutputStream html = new ByteArrayOutputStream();
+                    page.body().writeTo(html);
+                    out.write(html.toString(UTF_8)
+                            .replace("=\"./", "=\"./dashboard/")
+                            .getBytes(UTF_8));
+                });
     }
 
     private static Reply file(String name) {

@@ -24,6 +24,8 @@ public final class Backend implements AutoCloseable {
 
     private final Host host;
     private final Admission admission;
+    private final ConnectionLimit connections;
+    private final RequestLog requests;
     private final SharedClient client;
     private final SnapshotJobs snapshotJobs = new SnapshotJobs();
     private @Nullable SnapshotDirectory snapshotDirectory;
@@ -32,6 +34,8 @@ public final class Backend implements AutoCloseable {
     public Backend(Host host, GatewaySettings.Limits limits) {
         this.host = host;
         this.client = new SharedClient(host, (caller, view) -> new Operations(this, caller, view));
+        this.connections = new ConnectionLimit(limits.maxConnections());
+        this.requests = new RequestLog(host);
         this.admission = new Admission(limits, System::nanoTime, () -> host.onShed());
     }
 
@@ -43,6 +47,16 @@ public final class Backend implements AutoCloseable {
     /** Returns the limit on executing requests, which both protocols share. */
     public Admission admission() {
         return admission;
+    }
+
+    /** Returns the limit on connections, which both protocols share. */
+    public ConnectionLimit connections() {
+        return connections;
+    }
+
+    /** Returns the observer of requests, which both protocols share. */
+    public RequestLog requests() {
+        return requests;
     }
 
     /** Returns whether requests need an API key. */

@@ -1,5 +1,7 @@
 package io.grape.gateway.core;
 
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.KeyManager;
@@ -31,15 +33,26 @@ public record GatewaySettings(
      *
      * @param maxBodyBytes maximum size of a request body or message, after decompression
      * @param maxRequests maximum number of requests that execute at once; others wait
-     * @param maxConnections maximum number of connections to each server
+     * @param maxConnections maximum number of connections to both servers together
      * @param memoryBytes heap for executing requests; HTTP bodies in transit may take half as much again
      * @param clientTimeout how long a request may wait for admission, and a client may stall a transfer
      */
     public record Limits(
             int maxBodyBytes, int maxRequests, int maxConnections, long memoryBytes, Duration clientTimeout) {
-        /** Returns the limits for this JVM's heap. */
+        private static final long IDLE_CONNECTION_BYTES = 16 << 10;
+        private static final long MIN_RESERVED_DESCRIPTORS = 512;
+
+        /** Returns the limits for this JVM's heap and descriptor limit. */
         public static Limits defaults() {
-            return new Limits(32 << 20, 128, 1024, Runtime.getRuntime().maxMemory() / 3, Duration.ofSeconds(30));
+            long memoryBytes = Runtime.getRuntime().maxMemory() / 3;
+            long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                    ? unix.getMaxFileDescriptorCount()
+                    : Integer.MAX_VALUE;
+            // The node's own files must open however many clients connect.
+            long spareDescriptors = descriptors - Math.max(MIN_RESERVED_DESCRIPTORS, descriptors / 4);
+            int connections =
+                    Math.clamp(Math.min(spareDescriptors, memoryBytes / IDLE_CONNECTION_BYTES), 32, Integer.MAX_VALUE);
+            return new Limits(32 << 20, 128, connections, memoryBytes, Duration.ofSeconds(30));
         }
     }
 

@@ -55,6 +55,9 @@ public interface Host {
     /** Returns the free disk space below which the node rejects writes. */
     long minFreeBytes();
 
+    /** Counts a finished request. Only {@code collection}, which may be empty, is chosen by the client. */
+    void onRequest(String protocol, String route, String status, String collection, long durationNs);
+
     /** Counts a read that the gateway rejected because of overload. */
     void onShed();
 

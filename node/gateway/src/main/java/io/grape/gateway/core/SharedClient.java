@@ -2,6 +2,7 @@ package io.grape.gateway.core;
 
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
+import io.grape.codecs.GatewayClientId;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
@@ -77,6 +78,7 @@ final class SharedClient implements AutoCloseable {
                 .requestTimeout(REQUEST_TIMEOUT)
                 .maxInFlight(MAX_IN_FLIGHT)
                 .unorderedWrites(true)
+                .clientId(GatewayClientId.generate())
                 .failWithoutQuorum(this::missingQuorum)
                 .build();
         try {

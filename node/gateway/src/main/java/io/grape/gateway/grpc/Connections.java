@@ -1,43 +1,76 @@
 package io.grape.gateway.grpc;
 
+import io.grape.gateway.core.ConnectionLimit;
+import io.grape.gateway.core.ConnectionLimit.State;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
-/** Tracks the connections that the server socket accepts, and closes those beyond the limit. Thread-safe. */
+/** Tracks the connections that the server socket accepts, and reports them to the limit. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // Nothing depends on the completion of a close.
 final class Connections extends ChannelInboundHandlerAdapter {
-    private final Map<SocketAddress, Channel> open = new ConcurrentHashMap<>();
-    private final int maxConnections;
+    private final Map<SocketAddress, Client> open = new ConcurrentHashMap<>();
+    private final ConnectionLimit limit;
 
-    Connections(int maxConnections) {
-        this.maxConnections = maxConnections;
+    Connections(ConnectionLimit limit) {
+        this.limit = limit;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
         Channel channel = (Channel) accepted;
-        SocketAddress client = channel.remoteAddress();
-        if (open.size() >= maxConnections) {
-            // The ordinary close needs an event loop, which the channel does not have yet.
-            channel.unsafe().closeForcibly();
-            return;
-        }
-        open.put(client, channel);
+        SocketAddress address = channel.remoteAddress();
+        Client client = new Client(channel);
+        open.put(address, client);
         context.fireChannelRead(channel);
-        channel.closeFuture().addListener(_ -> open.remove(client, channel));
+        // Only now does the channel have the event loop that closing needs.
+        client.onCall(State.IDLE, State.IDLE);
+        channel.closeFuture().addListener(_ -> {
+            open.remove(address, client);
+            client.slot.release();
+        });
     }
 
-    /** Closes a client's connection without waiting for its calls. */
-    void close(SocketAddress client) {
-        Channel channel = open.get(client);
-        ChannelHandlerContext first =
-                channel == null ? null : channel.pipeline().firstContext();
-        if (first != null) {
-            first.close(); // Bypasses the graceful shutdown of HTTP/2.
+    /** Returns the connection from an address, or null if it has closed. */
+    @Nullable
+    Client find(@Nullable SocketAddress address) {
+        return address == null ? null : open.get(address);
+    }
+
+    /** One connection, which is as busy as the busiest of its calls. */
+    @SuppressWarnings("EnumOrdinal") // indexes a private array
+    final class Client {
+        private final ConnectionLimit.Slot slot = limit.newSlot(this::close);
+        private final Channel channel;
+        private final int[] callsByState = new int[State.values().length];
+
+        Client(Channel channel) {
+            this.channel = channel;
+        }
+
+        /** Records the progress of a call, which is idle before its start and after its end. */
+        synchronized void onCall(State from, State to) {
+            callsByState[from.ordinal()]--;
+            callsByState[to.ordinal()]++;
+            if (callsByState[State.EXECUTING.ordinal()] > 0) {
+                slot.set(State.EXECUTING);
+            } else {
+                slot.set(callsByState[State.TRANSFERRING.ordinal()] > 0 ? State.TRANSFERRING : State.IDLE);
+            }
+        }
+
+        /** Closes the connection without waiting for its calls. */
+        void close() {
+            channel.eventLoop().execute(() -> {
+                ChannelHandlerContext first = channel.pipeline().firstContext();
+                if (first != null) {
+                    first.close(); // Bypasses the graceful shutdown of HTTP/2.
+                }
+            });
         }
     }
 }

@@ -5,7 +5,9 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerStreamTracer;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
@@ -47,11 +49,17 @@ public final class GrpcServer implements AutoCloseable {
      */
     public static GrpcServer start(GatewaySettings settings, Backend backend) {
         TRANSPORT_LOG.setLevel(Level.SEVERE);
-        Connections connections = new Connections(settings.limits().maxConnections());
-        Transfers transfers = new Transfers(settings.limits());
+        Connections connections = new Connections(backend.connections());
+        Transfers transfers = new Transfers(settings.limits(), connections);
         NettyServerBuilder builder = configure(settings)
                 .fallbackHandlerRegistry(new Services(backend))
                 .addStreamTracerFactory(transfers)
+                .addStreamTracerFactory(new ServerStreamTracer.Factory() {
+                    @Override
+                    public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                        return new CallTracer(backend.requests(), headers);
+                    }
+                })
                 .channelFactory(() -> {
                     NioServerSocketChannel socket = new NioServerSocketChannel();
                     socket.pipeline().addLast(connections);
@@ -62,8 +70,7 @@ public final class GrpcServer implements AutoCloseable {
                 new DefaultThreadFactory("grape-grpc", true),
                 NioIoHandler.newFactory());
         long periodNs = settings.limits().clientTimeout().toNanos() / 4;
-        var _ = loops.scheduleWithFixedDelay(
-                () -> transfers.forEachStalled(connections::close), periodNs, periodNs, TimeUnit.NANOSECONDS);
+        var _ = loops.scheduleWithFixedDelay(transfers::closeStalled, periodNs, periodNs, TimeUnit.NANOSECONDS);
         try {
             return new GrpcServer(
                     builder.bossEventLoopGroup(loops)

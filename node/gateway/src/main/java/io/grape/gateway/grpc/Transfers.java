@@ -1,6 +1,7 @@
 package io.grape.gateway.grpc;
 
 import grpc.health.v1.HealthGrpc;
+import io.grape.gateway.core.ConnectionLimit.State;
 import io.grape.gateway.core.GatewaySettings;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -8,12 +9,10 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.qdrant.client.grpc.QdrantGrpc;
-import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Limits the buffer memory and the duration of message transfers. Thread-safe. */
@@ -29,10 +28,12 @@ final class Transfers extends ServerStreamTracer.Factory {
 
     private final Set<Transfer> active = ConcurrentHashMap.newKeySet();
     private final AtomicLong bufferedBytes = new AtomicLong();
+    private final Connections connections;
     private final long maxBufferedBytes;
     private final long timeoutNs;
 
-    Transfers(GatewaySettings.Limits limits) {
+    Transfers(GatewaySettings.Limits limits, Connections connections) {
+        this.connections = connections;
         maxBufferedBytes = Math.max(limits.memoryBytes() / 2, 2L * limits.maxBodyBytes());
         timeoutNs = limits.clientTimeout().toNanos();
     }
@@ -45,16 +46,16 @@ final class Transfers extends ServerStreamTracer.Factory {
         return transfer;
     }
 
-    /** Reports the clients that take too long to send a request or to read a response. */
-    void forEachStalled(Consumer<SocketAddress> action) {
-        active.forEach(transfer -> transfer.stalledClient().ifPresent(action));
+    /** Disconnects the clients that take too long to send a request or to read a response. */
+    void closeStalled() {
+        active.forEach(transfer -> transfer.stalledClient().ifPresent(Connections.Client::close));
     }
 
     private final class Transfer extends ServerStreamTracer {
         private final boolean isHealthCheck;
-        private @Nullable SocketAddress client;
+        private Connections.@Nullable Client client;
         private long deadlineNs;
-        private boolean isExecuting;
+        private State state = State.IDLE;
         private boolean isClosed;
         private long wireBytes;
         private long uncompressedBytes;
@@ -64,15 +65,18 @@ final class Transfers extends ServerStreamTracer.Factory {
             this.isHealthCheck = isHealthCheck;
         }
 
-        synchronized Optional<SocketAddress> stalledClient() {
-            return !isExecuting && System.nanoTime() - deadlineNs > 0 ? Optional.ofNullable(client) : Optional.empty();
+        synchronized Optional<Connections.Client> stalledClient() {
+            return state == State.TRANSFERRING && System.nanoTime() - deadlineNs > 0
+                    ? Optional.ofNullable(client)
+                    : Optional.empty();
         }
 
         @Override
         public synchronized void serverCallStarted(ServerCallInfo<?, ?> call) {
             // Tools keep their reflection stream open while they make other calls.
             if (call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {
-                client = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+                client = connections.find(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+                enter(State.TRANSFERRING);
                 deadlineNs = System.nanoTime() + timeoutNs;
             }
         }
@@ -80,6 +84,7 @@ final class Transfers extends ServerStreamTracer.Factory {
         @Override
         public synchronized void inboundWireSize(long bytes) {
             deadlineNs += bytes * NS_PER_BYTE;
+            enter(state);
             wireBytes += bytes;
             hold(wireBytes);
         }
@@ -92,20 +97,28 @@ final class Transfers extends ServerStreamTracer.Factory {
 
         @Override
         public synchronized void inboundMessageRead(int sequence, long wireSize, long uncompressedSize) {
-            isExecuting = true;
+            enter(State.EXECUTING);
         }
 
         @Override
         public synchronized void outboundMessageSent(int sequence, long wireSize, long uncompressedSize) {
-            isExecuting = false;
+            enter(State.TRANSFERRING);
             deadlineNs = System.nanoTime() + timeoutNs + wireSize * NS_PER_BYTE;
         }
 
         @Override
         public synchronized void streamClosed(Status status) {
+            enter(State.IDLE);
             isClosed = true;
             bufferedBytes.addAndGet(-heldBytes);
             active.remove(this);
+        }
+
+        private void enter(State next) {
+            if (client != null && !isClosed) {
+                client.onCall(state, next);
+                state = next;
+            }
         }
 
         /** An exception ends the call with its status, as it does for an oversized message. */

@@ -39,6 +39,9 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
     /** A header, because Qdrant's messages have no field for it. */
     private static final Metadata.Key<String> ATOMIC = Metadata.Key.of("atomic", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Metadata.Key<String> ENCODING =
+            Metadata.Key.of("grpc-encoding", Metadata.ASCII_STRING_MARSHALLER);
+
     private final Backend backend;
     private final Rpc rpc;
     private final ServerCall<?, Message> call;
@@ -61,6 +64,10 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
 
     static ServerMethodDefinition<Supplier<byte[]>, Message> define(Backend backend, Rpc rpc) {
         ServerCallHandler<Supplier<byte[]>, Message> handler = (call, headers) -> {
+            // Every client accepts gzip, but only one that compresses its requests has chosen to spend the time.
+            if ("gzip".equals(headers.get(ENCODING))) {
+                call.setCompression("gzip");
+            }
             call.request(1);
             return new UnaryHandler(backend, rpc, call, headers);
         };
@@ -119,6 +126,7 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         long startNs = System.nanoTime();
         Message.Builder response = rpc.response().newBuilderForType();
         JsonNode body = RequestTrees.parse(bytes, rpc.method().getInputType(), rpc.mayWrite(), this::admit);
+        CallTracer.OBSERVATION.get().setCollection(body.path("collection_name").asString(""));
         RpcCall execution = new RpcCall(this::operations, this::permit, body, isAtomic(), response);
         if (rpc.role() != null) {
             // The first estimate already covers decoding an ordinary request.
@@ -162,9 +170,13 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
     private void admit(long heapBytes) {
         requestHeapBytes = heapBytes;
         // Health checks are small, and must be answered under load.
+        if (rpc.role() == null) {
+            return;
+        }
+        backend.connections().checkCapacity();
         if (rpc.role() == Role.WRITE) {
             permit = backend.admission().admitWrite(heapBytes);
-        } else if (rpc.role() != null) {
+        } else {
             boolean readsPoints = rpc.role() == Role.READ
                     && rpc.method().getService().getName().equals("Points");
             permit = readsPoints

@@ -11,6 +11,9 @@ import tools.jackson.databind.JsonNode;
 
 /** An authorized HTTP request, as a route sees it. Confined to the request's thread. */
 public interface Call {
+    /** Returns the path as the client sent it. */
+    String rawPath();
+
     /** Returns the decoded path segment that matched {@code {name}}. */
     String path(String name);
 

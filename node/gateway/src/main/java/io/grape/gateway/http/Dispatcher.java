@@ -6,9 +6,12 @@ import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Backend;
+import io.grape.gateway.core.ConnectionLimit.State;
 import io.grape.gateway.core.DecodedSize;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Operations;
+import io.grape.gateway.core.RequestLog;
+import io.grape.gateway.core.RequestLog.Outcome;
 import io.grape.gateway.core.SnapshotOperations;
 import io.grape.model.Checks;
 import java.io.ByteArrayOutputStream;
@@ -43,16 +46,27 @@ import tools.jackson.databind.node.MissingNode;
 /** Takes each request through the browser checks, routing, authorization and admission to its route. Thread-safe. */
 final class Dispatcher extends Handler.Abstract {
     private static final long MAX_DISCARDED_BYTES = 256L << 20;
+    private static final String OBSERVED = "grape.observed";
+
+    /** The status that nginx and others record if the client has closed the connection. */
+    private static final int CLIENT_CLOSED = 499;
 
     private final Backend backend;
     private final Router router;
     private final SlowClientMonitor slowClients;
+    private final HangUpMonitor hangUps;
     private final BrowserPolicy browsers;
     private final Semaphore bufferBytes;
     private final int maxBodyBytes;
     private final Duration clientTimeout;
 
-    Dispatcher(GatewaySettings settings, Backend backend, Router router, SlowClientMonitor slowClients) {
+    Dispatcher(
+            GatewaySettings settings,
+            Backend backend,
+            Router router,
+            SlowClientMonitor slowClients,
+            HangUpMonitor hangUps) {
+        this.hangUps = hangUps;
         this.backend = backend;
         this.router = router;
         this.slowClients = slowClients;
@@ -69,16 +83,24 @@ final class Dispatcher extends Handler.Abstract {
     }
 
     /** Puts the errors that Jetty detects, such as a malformed header, in the error envelope. */
-    static boolean sendProtocolError(Request request, Response response, Callback callback) throws IOException {
+    boolean sendProtocolError(Request request, Response response, Callback callback) throws IOException {
         // Jetty reports any garbled request line as an unsupported version.
         int status = response.getStatus() == 505 ? 400 : response.getStatus();
         Reply reply = Reply.error(
                 new ApiException(status, "HTTP error: " + request.getAttribute(ErrorHandler.ERROR_MESSAGE)), 0);
+        if (request.getAttribute(OBSERVED) == null) {
+            observe(request).finish(Integer.toString(status), Outcome.ofHttpStatus(status));
+        }
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         reply.body().writeTo(body);
         setHeaders(response, reply);
         response.write(true, ByteBuffer.wrap(body.toByteArray()), callback);
         return true;
+    }
+
+    private RequestLog.Observation observe(Request request) {
+        request.setAttribute(OBSERVED, true);
+        return backend.requests().start("rest", name -> request.getHeaders().get(name));
     }
 
     private static void setHeaders(Response response, Reply reply) {
@@ -97,6 +119,7 @@ final class Dispatcher extends Handler.Abstract {
         private final Connection connection;
         private final InputStream input;
         private final String key;
+        private final RequestLog.Observation observation;
         private List<String> segments = List.of();
         private List<String> pattern = List.of();
         private Fields query = Fields.EMPTY;
@@ -107,6 +130,7 @@ final class Dispatcher extends Handler.Abstract {
 
         Exchange(Request request) {
             this.request = request;
+            observation = observe(request);
             input = Content.Source.asInputStream(request);
             connection = request.getConnectionMetaData().getConnection();
             key = Backend.key(
@@ -117,27 +141,33 @@ final class Dispatcher extends Handler.Abstract {
             slowClients.suspend(connection);
             try {
                 send(response);
-                slowClients.start(connection);
+                slowClients.start(connection, State.TRANSFERRING);
                 discardBody();
+                slowClients.start(connection, State.IDLE);
                 callback.succeeded();
             } catch (IOException | JacksonIOException disconnected) {
+                observation.finish(Integer.toString(CLIENT_CLOSED), Outcome.REJECTED);
                 callback.failed(new EofException(disconnected));
             } catch (RuntimeException | Error ex) {
+                observation.finish("500", Outcome.FAILED);
                 callback.failed(ex);
             }
         }
 
         private void send(Response response) throws IOException {
+            ReplyStream out = new ReplyStream(response, bytes -> slowClients.onTransferred(connection, bytes));
             try {
                 Reply reply = reply();
-                slowClients.start(connection);
+                slowClients.start(connection, State.TRANSFERRING);
                 setHeaders(response, reply);
                 browsers.corsHeaders(request.getHeaders().get(HttpHeader.ORIGIN))
                         .forEach(response.getHeaders()::put);
-                ReplyStream out = new ReplyStream(response, bytes -> slowClients.onTransferred(connection, bytes));
                 reply.body().writeTo(out);
+                // A client that has its response finds the request in the metrics.
+                observation.finish(Integer.toString(reply.status()), Outcome.ofHttpStatus(reply.status()));
                 out.finish();
             } finally {
+                out.release();
                 body = MissingNode.getInstance();
                 if (permit != null) {
                     permit.close();
@@ -149,7 +179,14 @@ final class Dispatcher extends Handler.Abstract {
             try {
                 return dispatch();
             } catch (RuntimeException ex) {
-                return Reply.error(ApiException.of(ex), elapsedSeconds());
+                ApiException failure = operations != null
+                                && connection.getEndPoint().isInputShutdown()
+                        ? new ApiException(CLIENT_CLOSED, "Cancelled: the client closed its side of the connection")
+                        : ApiException.of(ex);
+                observation.setError(failure.getMessage());
+                return Reply.error(failure, elapsedSeconds());
+            } finally {
+                hangUps.unwatch(connection);
             }
         }
 
@@ -162,16 +199,20 @@ final class Dispatcher extends Handler.Abstract {
                     && browsers.allowsOrigin(request.getHeaders().get(HttpHeader.ORIGIN))) {
                 return BrowserPolicy.preflight(request.getHeaders().get("Access-Control-Request-Headers"));
             }
-            String path = Objects.requireNonNullElse(request.getHttpURI().getPath(), "");
+            String path = rawPath();
             String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
             segments = Router.segments(path);
             List<Router.Entry> candidates = router.find(segments);
             for (Router.Entry candidate : candidates) {
                 Route route = candidate.route();
                 if (route.method().equals(method)) {
+                    observation.setRoute(candidate.label());
                     backend.authorize(key, route.access(), method + " " + path);
                     role = route.role();
                     pattern = candidate.pattern();
+                    if (pattern.contains("{name}")) {
+                        observation.setCollection(path("name"));
+                    }
                     query = parseQuery();
                     return route.handler().apply(this);
                 }
@@ -223,17 +264,19 @@ final class Dispatcher extends Handler.Abstract {
         }
 
         private void receive(JsonBody text) throws IOException {
-            slowClients.start(connection);
+            slowClients.start(connection, State.TRANSFERRING);
             InputStream in = content();
-            if (text.readChunk(in, maxBodyBytes)) {
-                slowClients.suspend(connection);
+            boolean hasMore = text.readChunk(in, maxBodyBytes);
+            slowClients.suspend(connection);
+            backend.connections().checkCapacity();
+            if (hasMore) {
                 text.reserve(request.getLength(), clientTimeout);
-                slowClients.start(connection);
+                slowClients.start(connection, State.TRANSFERRING);
                 while (text.readChunk(in, maxBodyBytes)) {
                     slowClients.onTransferred(connection, JsonBody.CHUNK_BYTES);
                 }
+                slowClients.suspend(connection);
             }
-            slowClients.suspend(connection);
         }
 
         /** Many clients read the response only after sending the whole body, and would otherwise see a broken pipe. */
@@ -257,6 +300,11 @@ final class Dispatcher extends Handler.Abstract {
                             "Payload error: the content encoding " + Checks.quote(encoding)
                                     + " is not supported; use gzip or none");
             };
+        }
+
+        @Override
+        public String rawPath() {
+            return Objects.requireNonNullElse(request.getHttpURI().getPath(), "");
         }
 
         @Override
@@ -290,6 +338,15 @@ final class Dispatcher extends Handler.Abstract {
             admit();
             if (operations == null) {
                 operations = backend.operations(key);
+                // An interrupt stops a read. It could leave a write half applied, or break the client while it
+                // connects.
+                if (role == Role.READ) {
+                    hangUps.watch(connection);
+                    // During overload, many clients leave while they wait for admission.
+                    if (elapsedSeconds() * 1000 > HangUpMonitor.INTERVAL_MS) {
+                        hangUps.check(connection);
+                    }
+                }
             }
             return operations;
         }
@@ -308,7 +365,7 @@ final class Dispatcher extends Handler.Abstract {
                         415, "Payload error: an upload cannot have a content encoding; send it as it is");
             }
             String type = Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.CONTENT_TYPE), "");
-            slowClients.start(connection);
+            slowClients.start(connection, State.TRANSFERRING);
             new FormFile(field).copy(type, input, out, bytes -> slowClients.onTransferred(connection, bytes));
             slowClients.suspend(connection);
         }

@@ -5,16 +5,18 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
 import java.io.IOException;
+import java.nio.channels.SelectableChannel;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.io.SelectorManager;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
-import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
@@ -27,6 +29,8 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 public final class HttpServer implements AutoCloseable {
     /** Jetty's threads only accept connections and wait for sockets. */
     private static final int MAX_THREADS = 16;
+
+    private static final int MAX_PENDING_ACCEPTS = 32;
 
     private final Server server;
     private final int port;
@@ -51,12 +55,14 @@ public final class HttpServer implements AutoCloseable {
         threads.setVirtualThreadsExecutor(task -> requests.newThread(task).start());
         Server server = new Server(threads);
         SlowClientMonitor slowClients =
-                new SlowClientMonitor(server.getScheduler(), settings.limits().clientTimeout());
+                new SlowClientMonitor(server.getScheduler(), settings.limits().clientTimeout(), backend.connections());
+        HangUpMonitor hangUps = new HangUpMonitor(server.getScheduler());
         ServerConnector connector = connector(server, settings, slowClients);
         server.addConnector(connector);
-        server.addBean(new NetworkConnectionLimit(settings.limits().maxConnections(), connector));
-        server.setHandler(new Dispatcher(settings, backend, new Router(routes), slowClients));
-        server.setErrorHandler(Dispatcher::sendProtocolError);
+        connector.getSelectorManager().addEventListener(new AcceptThrottle(new Semaphore(MAX_PENDING_ACCEPTS)));
+        Dispatcher dispatcher = new Dispatcher(settings, backend, new Router(routes), slowClients, hangUps);
+        server.setHandler(dispatcher);
+        server.setErrorHandler(dispatcher::sendProtocolError);
         try {
             connector.open();
         } catch (IOException ex) {
@@ -69,6 +75,7 @@ public final class HttpServer implements AutoCloseable {
         }
         LifeCycle.start(server);
         slowClients.run();
+        hangUps.run();
         return new HttpServer(server, connector.getLocalPort());
     }
 
@@ -104,6 +111,28 @@ public final class HttpServer implements AutoCloseable {
             return factory;
         } catch (GeneralSecurityException ex) {
             throw new IllegalStateException("the JDK does not provide TLS", ex);
+        }
+    }
+
+    /** Keeps a burst from exhausting the descriptors, which sockets hold before the connection limit counts them. */
+    private record AcceptThrottle(Semaphore permits) implements SelectorManager.AcceptListener {
+        @Override
+        public void onAccepting(SelectableChannel channel) {
+            try {
+                permits.acquire();
+            } catch (InterruptedException stopping) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        @Override
+        public void onAccepted(SelectableChannel channel) {
+            permits.release();
+        }
+
+        @Override
+        public void onAcceptFailed(SelectableChannel channel, Throwable cause) {
+            permits.release();
         }
     }
 

@@ -8,8 +8,8 @@ import java.util.List;
 
 /** Finds the routes for a path. Immutable. */
 final class Router {
-    /** A route with the segments of its path. */
-    record Entry(Route route, List<String> pattern) {
+    /** A route with the segments of its path, and its name in metrics and logs. */
+    record Entry(Route route, List<String> pattern, String label) {
         boolean matches(List<String> segments) {
             if (segments.size() != pattern.size()) {
                 return false;
@@ -27,7 +27,7 @@ final class Router {
 
     Router(List<Route> routes) {
         entries = routes.stream()
-                .map(route -> new Entry(route, segments(route.path())))
+                .map(route -> new Entry(route, segments(route.path()), route.method() + " " + route.path()))
                 .toList();
     }
 

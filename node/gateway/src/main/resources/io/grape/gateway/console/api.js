@@ -3,9 +3,12 @@
 const READ_TIMEOUT_MS = 10_000;
 const OPERATION_TIMEOUT_MS = 70_000;
 
+// A proxy may serve the node under a prefix, and another cluster with other keys beside it.
+const PREFIX = new URL('..', import.meta.url).pathname.slice(0, -1);
+
 export const apiKey = {
-  get: () => sessionStorage.getItem('api-key') ?? '',
-  set: (key) => sessionStorage.setItem('api-key', key),
+  get: () => sessionStorage.getItem(`api-key${PREFIX}`) ?? '',
+  set: (key) => sessionStorage.setItem(`api-key${PREFIX}`, key),
 };
 
 export const collectionPath = (name) => `/collections/${encodeURIComponent(name)}`;
@@ -28,8 +31,8 @@ export const parseVerbatim = (text) => JSON.parse(text, (key, value, context) =>
   (typeof value === 'number' && JSON.rawJSON ? JSON.rawJSON(context.source) : keepLargeInteger(key, value, context)));
 
 /** Returns the response, whatever its status. The body is JSON text, form data or undefined. */
-export async function exchange(method, url, body, signal) {
-  const response = await fetch(url, {
+export async function exchange(method, path, body, signal) {
+  const response = await fetch(location.origin + PREFIX + path, {
     method,
     headers: {
       ...(typeof body === 'string' && { 'content-type': 'application/json' }),

@@ -44,7 +44,7 @@ async function preview(content) {
 
 async function responseCard(verb, url, body, signal) {
   const startMs = performance.now();
-  const response = await exchange(verb, url, body, signal);
+  const response = await exchange(verb, url.pathname + url.search, body, signal);
   const content = await response.blob();
   const elapsedMs = performance.now() - startMs;
   URL.revokeObjectURL(downloadUrl);

@@ -3,6 +3,7 @@ package io.grape.gateway.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.gateway.TestCluster;
+import java.net.URI;
 import java.net.http.HttpResponse;
 import java.util.HashSet;
 import java.util.Set;
@@ -12,11 +13,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsoleRoutesTest {
-    private static final Pattern REFERENCE = Pattern.compile("(?:=\"/dashboard|from '\\.)(/[^'\"]+)");
+    private static final Pattern REFERENCE = Pattern.compile("(?:src=\"|href=\"|from '(?=[./]))([^#'\"]+)");
+    private static final String PROXIED = "/vectors/dashboard";
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "/"})
-    void servesEveryFileThatThePageNeeds(String start) {
+    @ValueSource(strings = {"", "/", "/index.html"})
+    void servesEveryFileThatThePageNeedsUnderAnyPrefix(String start) {
         Set<String> files = new HashSet<>();
         load(start, files);
 
@@ -31,7 +33,11 @@ class ConsoleRoutesTest {
                     .singleElement()
                     .asString()
                     .contains("default-src 'none'", "script-src 'self';");
-            REFERENCE.matcher(response.body()).results().forEach(match -> load(match.group(1), files));
+            REFERENCE.matcher(response.body()).results().forEach(match -> {
+                String link = URI.create(PROXIED + file).resolve(match.group(1)).toString();
+                assertThat(link).startsWith(PROXIED + "/");
+                load(link.substring(PROXIED.length()), files);
+            });
         }
     }
 

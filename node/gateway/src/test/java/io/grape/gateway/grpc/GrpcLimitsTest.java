@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.gateway.Gateway;
 import io.grape.gateway.TestCluster;
 import io.grape.gateway.core.GatewaySettings;
+import io.grape.platform.testing.Wait;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -87,13 +90,16 @@ class GrpcLimitsTest {
     }
 
     @Test
-    void connectionsBeyondTheLimitAreClosed() {
+    void idleConnectionMakesWayForANewClient() {
         try (Gateway gateway = gateway(1, Duration.ofSeconds(30));
                 TextClient first = new TextClient(gateway);
                 TextClient second = new TextClient(gateway)) {
             first.call("Health/Check", "");
-            assertThat(second.status("Health/Check", "").getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-            first.call("Health/Check", "");
+            second.call("Health/Check", "");
+            second.call("Health/Check", "");
+            Wait.until(
+                    "the first to be closed",
+                    () -> ((ManagedChannel) first.channel).getState(false) == ConnectivityState.IDLE);
         }
     }
 

@@ -241,8 +241,10 @@ final class RequestDispatcher {
         long correlationId = message.getLong(
                 offset + MessageHeaderDecoder.ENCODED_LENGTH + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         requestNs = nowNs;
-        requestMetrics.onRequest(templateId, sessionId, correlationId, length, nowNs);
-        if (!request.tryWrap(message, offset, length)) {
+        boolean isKnown = request.tryWrap(message, offset, length);
+        int collectionId = isKnown && request.has(RequestField.COLLECTION_ID) ? request.collectionId() : 0;
+        requestMetrics.onRequest(templateId, collectionId, sessionId, correlationId, length, nowNs);
+        if (!isKnown) {
             ErrorCode code =
                     sessions.allows(sessionId, templateId) ? ErrorCode.UNSUPPORTED_VERSION : ErrorCode.FORBIDDEN;
             reject(sessionId, correlationId, groups.metadata(), code, ErrorMessages.unknownRequest(templateId));

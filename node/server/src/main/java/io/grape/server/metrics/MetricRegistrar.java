@@ -5,10 +5,12 @@ import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -92,6 +94,12 @@ public final class MetricRegistrar {
     void latencyHistogram(String name, String help, List<String> labels, Supplier<List<LabelledRecorder>> recorders) {
         descriptors.add(new MetricDescriptor(name, "histogram", labels, help));
         registry.register(new LatencyCollector(name, help, recorders));
+    }
+
+    /** Registers a metric whose snapshot is created from its help text at each scrape. */
+    void family(MetricDescriptor descriptor, Function<String, MetricSnapshot> snapshot) {
+        descriptors.add(descriptor);
+        registry.register(() -> snapshot.apply(descriptor.help()));
     }
 
     void info(String name, String help, List<String> labels, String... values) {

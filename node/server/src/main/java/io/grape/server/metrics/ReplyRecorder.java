@@ -1,11 +1,14 @@
 package io.grape.server.metrics;
 
 import io.grape.codecs.BackPressure;
+import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.query.trace.RequestTracer;
 import io.grape.server.events.Events;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,8 +26,11 @@ import org.jspecify.annotations.Nullable;
 public final class ReplyRecorder {
     private static final int MAX_ERROR_CODES = 256;
     private static final int OUTCOMES = 2;
+    private static final Operation[] OPERATIONS = Operation.values();
 
     private final RequestStartTimes startTimes;
+    private final ApiMetrics api;
+    private final List<String> labels = new ArrayList<>(List.of("native", "", "", ""));
     private final NanoClock clock;
     private final AtomicReferenceArray<LatencyRecorder> latencies =
             new AtomicReferenceArray<>(RequestKind.ALL.size() * OUTCOMES);
@@ -34,7 +40,8 @@ public final class ReplyRecorder {
     private final AtomicLong replyBytes = new AtomicLong();
     private volatile long dropped;
 
-    ReplyRecorder(RequestStartTimes startTimes, NanoClock clock) {
+    ReplyRecorder(RequestStartTimes startTimes, ApiMetrics api, NanoClock clock) {
+        this.api = api;
         this.startTimes = startTimes;
         this.clock = clock;
         for (BackPressure cause : BackPressure.values()) {
@@ -42,18 +49,18 @@ public final class ReplyRecorder {
         }
     }
 
-    /** Records a successful response. */
+    /** Records a successful response. A request is native unless a gateway sent it. */
     @HotPath
-    public void succeeded(long sessionId, long correlationId) {
-        recordLatency(sessionId, correlationId, 0);
+    public void succeeded(long sessionId, long correlationId, boolean isNative) {
+        record(sessionId, correlationId, ErrorCode.OK, isNative);
     }
 
     /** Records an error response. */
     @HotPath
-    public void rejected(long sessionId, long correlationId, ErrorCode code) {
+    public void rejected(long sessionId, long correlationId, ErrorCode code, boolean isNative) {
         int index = code.value() & (MAX_ERROR_CODES - 1);
         errorCounts.setRelease(index, errorCounts.getPlain(index) + 1);
-        recordLatency(sessionId, correlationId, 1);
+        record(sessionId, correlationId, code, isNative);
     }
 
     /** Records the cause of a {@code BACK_PRESSURE} response. */
@@ -85,20 +92,30 @@ public final class ReplyRecorder {
     }
 
     @HotPath
-    private void recordLatency(long sessionId, long correlationId, int outcome) {
+    private void record(long sessionId, long correlationId, ErrorCode code, boolean isNative) {
+        int collectionId = startTimes.collectionId(sessionId, correlationId);
         long entry = startTimes.find(sessionId, correlationId);
-        if (entry == RequestStartTimes.UNKNOWN) {
+        Operation operation = entry == RequestStartTimes.UNKNOWN ? null : OPERATIONS[RequestStartTimes.kind(entry)];
+        long elapsedNs = operation == null ? -1 : Math.max(0, RequestStartTimes.elapsedNs(entry, clock.nanoTime()));
+        if (isNative) {
+            labels.set(1, operation == null ? "unknown" : operation.name());
+            labels.set(2, code.name());
+            labels.set(3, operation == null ? "" : api.nameOf(collectionId));
+            api.record(labels, elapsedNs);
+        }
+        int kind = operation == null ? RequestKind.NOT_TIMED : RequestKind.slotOf(operation.templateId());
+        if (kind == RequestKind.NOT_TIMED) {
             return;
         }
-        int index = RequestStartTimes.kind(entry) * OUTCOMES + outcome;
+        int outcome = code == ErrorCode.OK ? 0 : 1;
+        int index = kind * OUTCOMES + outcome;
         LatencyRecorder latency = latencies.getPlain(index);
         if (latency == null) {
             latency = createRecorder(index);
         }
-        long elapsedNs = RequestStartTimes.elapsedNs(entry, clock.nanoTime());
         latency.record(elapsedNs);
         if (elapsedNs >= RequestTracer.SLOW_REQUEST_NS) {
-            onSlowRequest(RequestStartTimes.kind(entry), outcome, elapsedNs);
+            onSlowRequest(kind, outcome, elapsedNs);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.grape.server.metrics;
 
 import io.grape.codecs.BackPressure;
+import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.server.metrics.LatencyCollector.LabelledRecorder;
@@ -25,6 +26,7 @@ public final class RequestMetrics {
     private static final int UNTIMED_SLOTS = 16;
 
     private final RequestStartTimes startTimes;
+    private final ApiMetrics api = new ApiMetrics();
     private final NanoClock clock;
     private final List<ReplyRecorder> recorders = new CopyOnWriteArrayList<>();
     private final AtomicLong requests = new AtomicLong();
@@ -45,14 +47,21 @@ public final class RequestMetrics {
         return new RequestMetrics(() -> 0, UNTIMED_SLOTS);
     }
 
-    /** Records the arrival of a request. Ingress thread only. */
+    /** Returns the metrics that all protocols share. */
+    public ApiMetrics api() {
+        return api;
+    }
+
+    /** Records the arrival of a request, with a collection id of 0 if it has none. Ingress thread only. */
     @HotPath
-    public void onRequest(int templateId, long sessionId, long correlationId, int length, long nowNs) {
+    @SuppressWarnings("EnumOrdinal") // indexes a private array
+    public void onRequest(
+            int templateId, int collectionId, long sessionId, long correlationId, int length, long nowNs) {
         requests.setRelease(requests.getPlain() + 1);
         requestBytes.setRelease(requestBytes.getPlain() + length);
-        int kind = RequestKind.slotOf(templateId);
-        if (kind != RequestKind.NOT_TIMED) {
-            startTimes.put(sessionId, correlationId, nowNs, kind);
+        Operation operation = Operation.of(templateId);
+        if (operation != null) {
+            startTimes.put(sessionId, correlationId, nowNs, operation.ordinal(), collectionId);
         }
     }
 
@@ -65,13 +74,14 @@ public final class RequestMetrics {
 
     /** Creates a recorder for one responding thread. */
     public ReplyRecorder newRecorder() {
-        ReplyRecorder recorder = new ReplyRecorder(startTimes, clock);
+        ReplyRecorder recorder = new ReplyRecorder(startTimes, api, clock);
         recorders.add(recorder);
         return recorder;
     }
 
     /** Registers the request metrics. */
     public void register(MetricRegistrar registrar) {
+        api.register(registrar);
         registrar.counter("grape_requests_total", "Requests received on open sessions.", requests::get);
         registrar.counter("grape_request_bytes_total", "Request bytes received on open sessions.", requestBytes::get);
         registrar.counter("grape_replies_total", "Replies sent to clients.", () -> sum(ReplyRecorder::replies));

@@ -18,7 +18,8 @@ import org.agrona.BitUtil;
  * 2     correlation id              opaque
  * 3     start time in ns            opaque
  * 4     request kind                opaque
- * 5..7  padding to a cache line
+ * 5     collection id               opaque
+ * 6..7  padding to a cache line
  * </pre>
  *
  * <p>Supports one writer thread and any number of readers.
@@ -33,6 +34,7 @@ final class RequestStartTimes {
     private static final int CORRELATION = 2;
     private static final int START_TIME = 3;
     private static final int KIND = 4;
+    private static final int COLLECTION = 5;
 
     private final AtomicLongArray slots;
     private final int mask;
@@ -48,7 +50,7 @@ final class RequestStartTimes {
 
     /** Records the start of a request. Writer thread only. */
     @HotPath
-    void put(long sessionId, long correlationId, long nowNs, int kind) {
+    void put(long sessionId, long correlationId, long nowNs, int kind, int collectionId) {
         int base = slotOffset(sessionId, correlationId);
         long stamp = slots.getPlain(base + STAMP);
         slots.setOpaque(base + STAMP, stamp + 1);
@@ -57,6 +59,7 @@ final class RequestStartTimes {
         slots.setOpaque(base + CORRELATION, correlationId);
         slots.setOpaque(base + START_TIME, nowNs);
         slots.setOpaque(base + KIND, kind);
+        slots.setOpaque(base + COLLECTION, collectionId);
         slots.setRelease(base + STAMP, stamp + 2);
     }
 
@@ -76,6 +79,12 @@ final class RequestStartTimes {
         long packed = (slots.getOpaque(base + START_TIME) << Byte.SIZE) | slots.getOpaque(base + KIND);
         VarHandle.loadLoadFence();
         return matches && slots.getOpaque(base + STAMP) == stamp ? packed : UNKNOWN;
+    }
+
+    /** Returns a request's collection id, which is valid only if a later {@link #find} succeeds. */
+    @HotPath
+    int collectionId(long sessionId, long correlationId) {
+        return (int) slots.getAcquire(slotOffset(sessionId, correlationId) + COLLECTION);
     }
 
     /** Returns the time since an entry's request started. The 55-bit range covers more than a year. */

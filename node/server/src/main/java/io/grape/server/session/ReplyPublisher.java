@@ -226,7 +226,7 @@ public final class ReplyPublisher implements ResponseSender {
         if (session == null) {
             return;
         }
-        recorder.rejected(sessionId, correlationId, code);
+        recorder.rejected(sessionId, correlationId, code, session.isNative());
         if (code == ErrorCode.BACK_PRESSURE) {
             recorder.backPressured(BackPressure.of(details.reason()));
         }
@@ -286,7 +286,7 @@ public final class ReplyPublisher implements ResponseSender {
             return null;
         }
         long correlationId = message.getLong(CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
-        recorder.succeeded(sessionId, correlationId);
+        recorder.succeeded(sessionId, correlationId, session.isNative());
         session.audit().onReply(correlationId, ErrorCode.OK, "");
         return offer(session, message, length);
     }

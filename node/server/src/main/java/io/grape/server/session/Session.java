@@ -1,5 +1,6 @@
 package io.grape.server.session;
 
+import io.grape.codecs.GatewayClientId;
 import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
@@ -62,6 +63,12 @@ final class Session {
     @HotPath
     long wireId() {
         return wireId;
+    }
+
+    /** Returns whether the client is an application, and not a gateway. */
+    @HotPath
+    boolean isNative() {
+        return !GatewayClientId.matches(clientId, unorderedWrites);
     }
 
     boolean unorderedWrites() {

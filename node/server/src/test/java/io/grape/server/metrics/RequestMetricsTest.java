@@ -39,13 +39,13 @@ class RequestMetricsTest {
     void recordsLatencyByKindAndOutcome() {
         ReplyRecorder apply = metrics.newRecorder();
         ReplyRecorder query = metrics.newRecorder();
-        metrics.onRequest(UpsertDecoder.TEMPLATE_ID, 1, 10, 500, 0);
-        metrics.onRequest(SearchDecoder.TEMPLATE_ID, 1, 11, 100, 0);
-        metrics.onRequest(GetDecoder.TEMPLATE_ID, 1, 12, 50, 0);
+        metrics.onRequest(UpsertDecoder.TEMPLATE_ID, 0, 1, 10, 500, 0);
+        metrics.onRequest(SearchDecoder.TEMPLATE_ID, 0, 1, 11, 100, 0);
+        metrics.onRequest(GetDecoder.TEMPLATE_ID, 0, 1, 12, 50, 0);
         clock.set(2_000_000);
-        apply.succeeded(1, 10);
-        query.succeeded(1, 11);
-        query.rejected(1, 12, ErrorCode.UNKNOWN_COLLECTION);
+        apply.succeeded(1, 10, true);
+        query.succeeded(1, 11, true);
+        query.rejected(1, 12, ErrorCode.UNKNOWN_COLLECTION, true);
         String text = Scrape.text(registry);
         assertThat(text)
                 .contains("grape_request_seconds_count{kind=\"upsert\",outcome=\"ok\"} 1")
@@ -59,9 +59,9 @@ class RequestMetricsTest {
     @Test
     void ignoresLatencyOfUnknownAndUntimedRequests() {
         ReplyRecorder recorder = metrics.newRecorder();
-        metrics.onRequest(StatusDecoder.TEMPLATE_ID, 1, 10, 20, 0);
-        recorder.succeeded(1, 10);
-        recorder.succeeded(1, 99);
+        metrics.onRequest(StatusDecoder.TEMPLATE_ID, 0, 1, 10, 20, 0);
+        recorder.succeeded(1, 10, true);
+        recorder.succeeded(1, 99, true);
         assertThat(Scrape.text(registry)).doesNotContain("grape_request_seconds_count");
     }
 

@@ -11,7 +11,7 @@ class RequestStartTimesTest {
     @Test
     void findsRequestBySessionAndCorrelationId() {
         RequestStartTimes startTimes = new RequestStartTimes(64);
-        startTimes.put(7, 100, 5_000, 2);
+        startTimes.put(7, 100, 5_000, 2, 0);
         long entry = startTimes.find(7, 100);
         assertThat(RequestStartTimes.kind(entry)).isEqualTo(2);
         assertThat(RequestStartTimes.elapsedNs(entry, 9_000)).isEqualTo(4_000);
@@ -23,7 +23,7 @@ class RequestStartTimesTest {
     void elapsedTimeIsCorrectForExtremeClockValues() {
         RequestStartTimes startTimes = new RequestStartTimes(1);
         for (long nowNs : new long[] {Long.MAX_VALUE - 10, -5, 0, Long.MIN_VALUE + 3, 1L << 60}) {
-            startTimes.put(1, 1, nowNs, 4);
+            startTimes.put(1, 1, nowNs, 4, 0);
             assertThat(RequestStartTimes.elapsedNs(startTimes.find(1, 1), nowNs + 77))
                     .isEqualTo(77);
         }
@@ -32,8 +32,8 @@ class RequestStartTimesTest {
     @Test
     void collidingRequestOverwritesEarlierOne() {
         RequestStartTimes startTimes = new RequestStartTimes(1);
-        startTimes.put(1, 1, 10, 0);
-        startTimes.put(1, 2, 20, 0);
+        startTimes.put(1, 1, 10, 0, 0);
+        startTimes.put(1, 2, 20, 0, 0);
         assertThat(startTimes.find(1, 1)).isEqualTo(RequestStartTimes.UNKNOWN);
         assertThat(RequestStartTimes.elapsedNs(startTimes.find(1, 2), 25)).isEqualTo(5);
     }
