@@ -22,8 +22,11 @@ public final class Channels {
 
     private static final int MAX_PORT = 65_535;
 
-    /** Aeron's default MTU, which fits in an Ethernet frame together with the IP and UDP headers. */
-    static final int DEFAULT_MTU_LENGTH = 1408;
+    /** Fits, with the IPv6 and UDP headers, in the 1,280 bytes that every IPv6 path carries (RFC 8200, section 5). */
+    static final int DEFAULT_MTU_LENGTH = 1216;
+
+    /** Fits in the 576 bytes of RFC 791, so that the control stream works on a path that drops the datagrams of others. */
+    private static final int CONTROL_MTU_LENGTH = 512;
 
     /** MTU for loopback. Larger datagrams need fewer system calls. Linux allows 64 KiB, and macOS 9 KiB by default. */
     public static final int LOOPBACK_MTU_LENGTH = "Linux".equals(System.getProperty("os.name")) ? 32 * 1024 : 8 * 1024;
@@ -53,6 +56,12 @@ public final class Channels {
         }
         return UDP_ENDPOINT + endpoint + "|term-length=" + termLengthBytes + "|mtu="
                 + mtuLength(endpoint, termLengthBytes);
+    }
+
+    /** Returns the channel URI for publishing on the control stream of a node. */
+    static String controlUri(String endpoint, int termLengthBytes) {
+        return UDP_ENDPOINT + endpoint + "|term-length=" + termLengthBytes + "|mtu="
+                + Math.min(CONTROL_MTU_LENGTH, mtuLength(endpoint, termLengthBytes));
     }
 
     /** Returns the URI of the response channel of a node's endpoint, or of {@link #IPC}. */

@@ -5,7 +5,17 @@ import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.AppendReplyDecoder;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.HealthReportDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.NodeHeartbeatDecoder;
+import io.grape.codecs.sbe.NodeHeartbeatReplyDecoder;
+import io.grape.codecs.sbe.ReadIndexRequestDecoder;
+import io.grape.codecs.sbe.ReadIndexResponseDecoder;
+import io.grape.codecs.sbe.TimeoutNowDecoder;
+import io.grape.codecs.sbe.VoteReplyDecoder;
+import io.grape.codecs.sbe.VoteRequestDecoder;
 import io.grape.platform.HotPath;
 import io.grape.transport.driver.DriverHandle;
 import io.grape.transport.driver.IdleMode;
@@ -14,6 +24,7 @@ import io.grape.transport.driver.StreamAdmission;
 import io.grape.transport.driver.WakeableIdleStrategy;
 import io.grape.transport.fault.LinkFaults;
 import io.grape.transport.tls.TlsContext;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -31,7 +42,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns a node's Aeron resources: the media driver and the ingress, egress, Raft and bulk streams.
+ * Owns a node's Aeron resources: the media driver and the ingress, egress, Raft, control and bulk streams.
  *
  * <p>One thread polls, adds and removes peers, and calls {@link #doSendWork}. Any thread may send to peers and clients,
  * and must then wake both that thread and the driver. The transport may be closed from any thread
@@ -42,8 +53,11 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
 
     private static final int HANDSHAKE_FRAGMENT_LIMIT = 16;
 
+    /** Allows control messages of 32 KiB. */
+    private static final int CONTROL_TERM_LENGTH = 256 << 10;
+
     /** The outgoing streams to one peer. */
-    private record PeerStreams(int nodeId, PeerPublisher raft, PeerPublisher bulk) {}
+    private record PeerStreams(int nodeId, PeerPublisher raft, PeerPublisher control, PeerPublisher bulk) {}
 
     private final TransportConfig config;
     private final DriverHandle driver;
@@ -52,11 +66,13 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     private final @Nullable TlsContext tls;
     private final List<StreamListener> ingress = new ArrayList<>();
     private final StreamListener raft;
+    private final StreamListener control;
     private final StreamListener bulk;
     private final OutcomeCounters egressCounters = new OutcomeCounters();
     private final LinkFaults faults;
     private final @Nullable FaultInjectingSender faultInjector;
     private final ClusterCheck raftCheck;
+    private final ClusterCheck controlCheck;
     private final ClusterCheck bulkCheck;
     private final PeerAssemblers raftAssemblers = new PeerAssemblers();
     private final ReplyBudget replyBudget = new ReplyBudget();
@@ -74,6 +90,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
             NanoClock clock,
             @Nullable TlsContext tls,
             StreamListener raft,
+            StreamListener control,
             StreamListener bulk) {
         this.config = config;
         this.driver = driver;
@@ -81,8 +98,10 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         this.aeron = driver.aeron();
         this.tls = tls;
         this.raft = raft;
+        this.control = control;
         this.bulk = bulk;
         this.raftCheck = new ClusterCheck(raft);
+        this.controlCheck = new ClusterCheck(control);
         this.bulkCheck = new ClusterCheck(bulk);
         raft.onDisconnect(raftAssemblers::remove);
         this.faults = config.faults();
@@ -128,7 +147,9 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
                 listen(driver, new StreamSpec(endpoint, StreamId.RAFT, peerTerm, tls), peerTerm / 8, clock);
         StreamListener bulk =
                 listen(driver, new StreamSpec(endpoint, StreamId.BULK, peerTerm, tls), peerTerm / 8, clock);
-        NodeTransport transport = new NodeTransport(config, driver, clock, tls, raft, bulk);
+        var controlSpec = new StreamSpec(endpoint, StreamId.CONTROL, CONTROL_TERM_LENGTH, tls);
+        StreamListener control = listen(driver, controlSpec, CONTROL_TERM_LENGTH / 8, clock);
+        NodeTransport transport = new NodeTransport(config, driver, clock, tls, raft, control, bulk);
         openResponseChannel(driver, endpoint);
         var udp = new StreamSpec(endpoint, StreamId.INGRESS, config.clientTermLength(), tls);
         transport.ingress.add(listen(driver, udp, config.maxMessageLength(), clock));
@@ -171,7 +192,8 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
             driver.aeron()
                     .addPublication(
                             Channels.responseUri(endpoint)
-                                    + "|term-length=64k|mtu=1408|response-correlation-id=prototype|session-id="
+                                    + "|term-length=64k|mtu=" + Channels.DEFAULT_MTU_LENGTH
+                                    + "|response-correlation-id=prototype|session-id="
                                     + new SecureRandom().nextInt(),
                             StreamId.EGRESS);
         } catch (AeronException e) {
@@ -216,10 +238,12 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     @Override
     @HotPath
     public int pollRaft(MessageHandler handler, int fragmentLimit) {
-        return raft.poll(raftCheck.wrap(raftAssemblers.wrap(handler)), fragmentLimit);
+        // Appends come first, so that a heartbeat finds the entries whose commit it announces.
+        return raft.poll(raftCheck.wrap(raftAssemblers.wrap(handler)), fragmentLimit)
+                + control.poll(controlCheck.wrap(handler), fragmentLimit);
     }
 
-    /** Sets the filter for the Raft and bulk streams. Must be called before the first poll or send. */
+    /** Sets the filter for the streams between nodes. Must be called before the first poll or send. */
     public void setClusterFilter(ClusterFilter filter) {
         clusterFilter = filter;
     }
@@ -229,7 +253,11 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     private @Nullable PeerPublisher publisher(int peerNodeId, int streamId) {
         for (PeerStreams peer : peers) {
             if (peer.nodeId() == peerNodeId) {
-                return streamId == StreamId.RAFT ? peer.raft() : peer.bulk();
+                return switch (streamId) {
+                    case StreamId.RAFT -> peer.raft();
+                    case StreamId.CONTROL -> peer.control();
+                    default -> peer.bulk();
+                };
             }
         }
         return null;
@@ -242,7 +270,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
 
     /** Returns the number of incoming connections that ended with a TLS error. Thread-safe. */
     public long tlsFailures() {
-        return ingress.getFirst().tlsFailures() + raft.tlsFailures() + bulk.tlsFailures();
+        return ingress.getFirst().tlsFailures() + raft.tlsFailures() + control.tlsFailures() + bulk.tlsFailures();
     }
 
     /**
@@ -258,7 +286,8 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     }
 
     /**
-     * Offers a Raft message to a peer.
+     * Offers a Raft message to a peer. Heartbeats and the other messages that must not wait behind appends use the control
+     * stream whenever it accepts them, so they can overtake earlier messages.
      *
      * @param peerNodeId destination node id
      * @param buffer buffer containing the message
@@ -276,8 +305,32 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
 
     @HotPath
     private SendOutcome offerToPeer(int peerNodeId, DirectBuffer buffer, int offset, int length) {
+        PeerPublisher direct = isControl(buffer, offset, length) ? publisher(peerNodeId, StreamId.CONTROL) : null;
+        if (direct != null && direct.offer(buffer, offset, length) == SendOutcome.SENT) {
+            return SendOutcome.SENT;
+        }
         PeerPublisher publisher = publisher(peerNodeId, StreamId.RAFT);
         return publisher == null ? SendOutcome.CLOSED : publisher.offer(buffer, offset, length);
+    }
+
+    @HotPath
+    private static boolean isControl(DirectBuffer buffer, int offset, int length) {
+        if (length < MessageHeaderDecoder.ENCODED_LENGTH || length > CONTROL_TERM_LENGTH / 8) {
+            return false;
+        }
+        return switch (buffer.getChar(
+                offset + MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN)) {
+            case NodeHeartbeatDecoder.TEMPLATE_ID,
+                    NodeHeartbeatReplyDecoder.TEMPLATE_ID,
+                    AppendReplyDecoder.TEMPLATE_ID,
+                    VoteRequestDecoder.TEMPLATE_ID,
+                    VoteReplyDecoder.TEMPLATE_ID,
+                    TimeoutNowDecoder.TEMPLATE_ID,
+                    ReadIndexRequestDecoder.TEMPLATE_ID,
+                    ReadIndexResponseDecoder.TEMPLATE_ID,
+                    HealthReportDecoder.TEMPLATE_ID -> true;
+            default -> false;
+        };
     }
 
     @HotPath
@@ -285,13 +338,15 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         int workCount = 0;
         hasQueuedRaftMessages = false;
         for (PeerStreams peer : peers) {
-            workCount += peer.raft().poll(MessageHandler.DISCARD, HANDSHAKE_FRAGMENT_LIMIT)
-                    + peer.raft().doSendWork();
-            workCount += peer.bulk().poll(MessageHandler.DISCARD, HANDSHAKE_FRAGMENT_LIMIT)
-                    + peer.bulk().doSendWork();
+            workCount += maintain(peer.control()) + maintain(peer.raft()) + maintain(peer.bulk());
             hasQueuedRaftMessages |= peer.raft().hasQueuedMessages();
         }
         return workCount;
+    }
+
+    @HotPath
+    private static int maintain(PeerPublisher publisher) {
+        return publisher.poll(MessageHandler.DISCARD, HANDSHAKE_FRAGMENT_LIMIT) + publisher.doSendWork();
     }
 
     /**
@@ -324,7 +379,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         if (aeron.isClosed()) {
             throw driverLost();
         }
-        int workCount = maintainPeers() + ingress.getFirst().flush() + raft.flush() + bulk.flush();
+        int workCount = maintainPeers() + ingress.getFirst().flush() + raft.flush() + control.flush() + bulk.flush();
         return workCount + driver.doWork() + (faultInjector == null ? 0 : faultInjector.sendDue(clock.nanoTime()));
     }
 
@@ -342,8 +397,11 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     /** Registers a peer, replacing any existing publishers for its node id. */
     public void addPeer(Peer peer) {
         removePeer(peer.nodeId());
-        var added =
-                new PeerStreams(peer.nodeId(), newPublisher(peer, StreamId.RAFT), newPublisher(peer, StreamId.BULK));
+        var added = new PeerStreams(
+                peer.nodeId(),
+                newPublisher(peer, StreamId.RAFT),
+                newControlPublisher(peer),
+                newPublisher(peer, StreamId.BULK));
         peers = ArrayUtil.add(peers, added);
     }
 
@@ -360,15 +418,26 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         return Arrays.stream(peers).anyMatch(peer -> peer.raft().isConnected());
     }
 
-    /** Returns whether any node has opened a Raft stream to this one. Thread-safe. */
+    /** Returns whether any node has opened a Raft or control stream to this one. Thread-safe. */
     @HotPath
     public boolean isReachedByPeer() {
-        return raft.adapter().senderCount() > 0;
+        return raft.adapter().senderCount() + control.adapter().senderCount() > 0;
     }
 
     private PeerPublisher newPublisher(Peer peer, int streamId) {
         var spec = new StreamSpec(peer.endpoint(), streamId, config.peerTermLength(), tls);
-        return new PeerPublisher(driver, spec, () -> clusterFilter == null ? 0 : clusterFilter.clusterId(), clock);
+        return new PeerPublisher(driver, spec, this::clusterId, clock);
+    }
+
+    private PeerPublisher newControlPublisher(Peer peer) {
+        var spec = new StreamSpec(peer.endpoint(), StreamId.CONTROL, CONTROL_TERM_LENGTH, tls);
+        return new PeerPublisher(
+                driver, spec, termLength -> Channels.controlUri(peer.endpoint(), termLength), this::clusterId, clock);
+    }
+
+    @HotPath
+    private long clusterId() {
+        return clusterFilter == null ? 0 : clusterFilter.clusterId();
     }
 
     /** Removes a peer and closes its publishers. */
@@ -376,7 +445,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         for (PeerStreams peer : peers) {
             if (peer.nodeId() == peerNodeId) {
                 peers = ArrayUtil.remove(peers, peer);
-                CloseHelper.closeAll(peer.raft(), peer.bulk());
+                CloseHelper.closeAll(peer.raft(), peer.control(), peer.bulk());
             }
         }
     }
@@ -500,10 +569,12 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         List<AutoCloseable> resources = new ArrayList<>();
         for (PeerStreams peer : peers) {
             resources.add(peer.raft());
+            resources.add(peer.control());
             resources.add(peer.bulk());
         }
         resources.addAll(ingress);
         resources.add(raft);
+        resources.add(control);
         resources.add(bulk);
         resources.add(driver);
         CloseHelper.closeAll(resources);

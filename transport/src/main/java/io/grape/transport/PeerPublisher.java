@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * able to resend.
  *
  * <p>A message that is too long for the stream is queued and sent in fragments by {@link #doSendWork}. Messages of the
- * same type queue behind it, which keeps appends in order. Others, such as heartbeats and votes, overtake it.
+ * same type queue behind it, which keeps appends in order. Others, such as reports, overtake it.
  *
  * <p>Any thread may offer messages and read the counters. The other methods are confined to the polling thread.
  */

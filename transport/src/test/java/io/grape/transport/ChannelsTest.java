@@ -21,7 +21,7 @@ class ChannelsTest {
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.1:1", "localhost.example.org:1", "127.example.org:1", "[fe80::1]:1"})
     void remoteEndpointUsesDefaultMtu(String endpoint) {
-        assertThat(Channels.publicationUri(endpoint, TERM_LENGTH)).endsWith("|mtu=1408");
+        assertThat(Channels.publicationUri(endpoint, TERM_LENGTH)).endsWith("|mtu=1216");
     }
 
     @Test

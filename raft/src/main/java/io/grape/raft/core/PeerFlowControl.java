@@ -8,7 +8,7 @@ import org.agrona.collections.Int2IntCounterMap;
  * Pauses appends to a peer whose stream is congested.
  *
  * <p>Each group has its own in-flight window, but all groups share one stream per node. The stream buffers 2 MiB and
- * drops anything beyond that, including heartbeats and votes. A dropped append also causes the peer to reject the
+ * drops anything beyond that. A dropped append also causes the peer to reject the
  * appends that follow it.
  *
  * <p>Confined to the pipeline thread.

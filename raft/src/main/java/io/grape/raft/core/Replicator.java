@@ -49,6 +49,9 @@ final class Replicator {
                 snapshotSender.maybeSendChunk(
                         peer, newReadRound || isOverdue(peer, nowNs) || isHeartbeatDue(peer, nowNs), nowNs, out);
             }
+            if (nowNs >= coalescedHeartbeatDueNs(peer)) {
+                sendCoalescedHeartbeat(peer, nowNs, out);
+            }
         }
     }
 
@@ -186,30 +189,40 @@ final class Replicator {
                 null);
     }
 
-    /**
-     * Sends a heartbeat, coalesced if possible, to a peer whose log is known to match. The commit index is capped at
-     * the last entry sent, and the peer checks that entry's term before committing.
-     */
+    /** Sends a heartbeat, coalesced if possible, to a peer whose log is known to match. */
     @HotPath
     private void sendHeartbeat(Progress peer, long nowNs, RaftOutput out) {
-        if (!coalesceHeartbeats || !peer.mayCoalesce()) {
+        if (coalesceHeartbeats && peer.mayCoalesce()) {
+            sendCoalescedHeartbeat(peer, nowNs, out);
+        } else {
             sendEmpty(peer, nowNs, out);
-            return;
         }
-        long index = Math.min(peer.next() - 1, state.commitIndex);
-        long requestId = peer.sentEmpty(nowNs);
-        state.trace.heartbeatSent(false, peer.nodeId(), state.term, index, state.log.termAt(index));
+    }
+
+    /**
+     * Adds a heartbeat to the node's frame. The commit index is capped at the last entry sent, and the peer checks that
+     * entry's term before committing. A peer whose log is still in doubt gets no commit index, and confirms no read.
+     */
+    @HotPath
+    private void sendCoalescedHeartbeat(Progress peer, long nowNs, RaftOutput out) {
+        boolean isInStep = peer.state() == ProgressState.REPLICATE && peer.mayCoalesce();
+        long index = isInStep ? Math.min(peer.next() - 1, state.commitIndex) : 0;
+        long indexTerm = isInStep ? state.log.termAt(index) : 0;
+        long requestId = peer.sentHeartbeat(nowNs, isInStep);
+        state.trace.heartbeatSent(false, peer.nodeId(), state.term, index, indexTerm);
         out.heartbeats()
                 .add(
                         peer.nodeId(),
                         state.config.groupId(),
                         state.term,
                         index,
-                        state.log.termAt(index),
+                        indexTerm,
                         requestId,
-                        state.reads.currentRound(),
+                        isInStep ? state.reads.currentRound() : 0,
                         hibernation.heartbeatStateFor(peer, requestId, nowNs));
-        peer.commitSent(state.commitIndex);
+        if (isInStep) {
+            peer.commitSent(state.commitIndex);
+        }
     }
 
     @HotPath
@@ -234,7 +247,7 @@ final class Replicator {
 
     @HotPath
     private long nextDueNs(Progress peer) {
-        long dueNs = heartbeatDueNs(peer);
+        long dueNs = Math.min(heartbeatDueNs(peer), coalescedHeartbeatDueNs(peer));
         if (peer.state() != ProgressState.REPLICATE) {
             // An outstanding probe is retried after a timeout. If none is outstanding, the output was full, so retry on
             // the next tick.
@@ -283,17 +296,23 @@ final class Replicator {
         return nowNs >= heartbeatDueNs(peer);
     }
 
-    /**
-     * Returns when the next heartbeat is due, at most one interval after the last message. Coalesced heartbeats are
-     * aligned to multiples of the interval, so that all groups share a frame.
-     */
+    /** Returns when an idle peer is due another message. */
     @HotPath
     private long heartbeatDueNs(Progress peer) {
+        return peer.lastSentNs() + state.config.timing().heartbeatIntervalNs();
+    }
+
+    /**
+     * Returns when the next coalesced heartbeat is due. Appends do not postpone it, because they can wait behind other data,
+     * and their responses for the peer's disk. It is aligned to a multiple of the interval, so that all groups share a frame.
+     */
+    @HotPath
+    private long coalescedHeartbeatDueNs(Progress peer) {
         long intervalNs = state.config.timing().heartbeatIntervalNs();
-        if (coalesceHeartbeats && peer.mayCoalesce()) {
-            return (Math.floorDiv(peer.lastSentNs(), intervalNs) + 1) * intervalNs;
-        }
-        return peer.lastSentNs() + intervalNs;
+        // A response would keep the log for a snapshot transfer that makes no progress.
+        return coalesceHeartbeats && peer.state() != ProgressState.SNAPSHOT
+                ? (Math.floorDiv(peer.lastHeartbeatNs(), intervalNs) + 1) * intervalNs
+                : Long.MAX_VALUE;
     }
 
     /**

@@ -30,6 +30,7 @@ final class BatchWriter {
     private final SlotSet touched;
     private final int emptyBatchBytes;
     private final int reservedBatchBytes;
+    private final int reservedStateBytes;
 
     private long flushedPosition;
     private long previousFlushedPosition;
@@ -56,6 +57,7 @@ final class BatchWriter {
         RaftLimits limits = groups.config().limits();
         this.reservedBatchBytes =
                 Math.min(emptyBatchBytes / 2, 512 * 1024) + limits.maxEntryBytes() - limits.maxBytesPerAppend();
+        this.reservedStateBytes = Math.min(emptyBatchBytes / 8, 128 * 1024);
     }
 
     /** Returns the writes that await a sync. */
@@ -67,6 +69,12 @@ final class BatchWriter {
     @HotPath
     boolean hasCapacity() {
         return journal.remainingBatchBytes() > reservedBatchBytes;
+    }
+
+    /** Returns whether the batch has space for one more event that carries no entries. */
+    @HotPath
+    boolean hasCapacityForStates() {
+        return journal.remainingBatchBytes() > reservedStateBytes;
     }
 
     /**

@@ -55,6 +55,12 @@ final class ClientRequests {
         sink.onRejected(event.sessionId, event.correlationId, RequestSink.STORAGE_FULL, groups.nodeId());
     }
 
+    @HotPath
+    void rejectOverload(InboundSlot event) {
+        counters.countRejectedProposal();
+        sink.onRejected(event.sessionId, event.correlationId, RequestSink.BACK_PRESSURE, groups.nodeId());
+    }
+
     /** Returns the index of the new entry, or a negative number after rejecting the request. */
     @HotPath
     long propose(RaftGroup group, InboundSlot event, DirectBuffer body, int offset, long nowNs) {

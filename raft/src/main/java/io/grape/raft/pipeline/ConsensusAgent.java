@@ -27,6 +27,9 @@ import org.agrona.concurrent.NanoClock;
  *   <li>Publish commit indexes to the apply agent, capped at the locally written index.
  * </ol>
  *
+ * <p>While the staged batch is full and waits for the disk, the ring is not drained. If that lasts, the agent sheds the
+ * proposals and appends in the ring, which their senders repeat, so that heartbeats and votes do not wait behind them.
+ *
  * <p>Only groups with activity are visited, so the cost of an idle cycle does not depend on the number of groups.
  *
  * <p>See the extended Raft paper, section 5, and for parallel append and replication Ongaro's thesis, section 10.2.1.
@@ -47,6 +50,9 @@ public final class ConsensusAgent implements Agent {
 
     /** Matches the timer period of the underlying transport streams. */
     private static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** Shedding starts after this fraction of the election timeout, so that a leader and a follower can stall in turn. */
+    private static final int STALLS_PER_ELECTION_TIMEOUT = 3;
 
     private final ShutdownLeaderTransfer shutdownTransfer = new ShutdownLeaderTransfer();
     private final LeaderPlacement placement;
@@ -72,6 +78,8 @@ public final class ConsensusAgent implements Agent {
     private ProposalListener proposals = (_, _, _, _, _, _) -> {};
     private TickWheel wheel;
     private long nowNs;
+    private long lastCapacityNs;
+    private boolean isShedding;
     private long arenaEnd;
     private int eventCount;
 
@@ -224,6 +232,11 @@ public final class ConsensusAgent implements Agent {
 
         eventCount = 0;
         if (writer.hasCapacity()) {
+            lastCapacityNs = nowNs;
+        }
+        isShedding =
+                nowNs - lastCapacityNs > groups.config().timing().electionTimeoutNs() / STALLS_PER_ELECTION_TIMEOUT;
+        if (canTakeEvent()) {
             inbound.poller().poll(onEvent);
         }
         if (eventCount > 0) {
@@ -293,7 +306,12 @@ public final class ConsensusAgent implements Agent {
         inbound.releaseLargeBody(event);
         arenaEnd = event.arenaEnd;
         eventCount++;
-        return eventCount < BATCH_LIMIT && writer.hasCapacity();
+        return eventCount < BATCH_LIMIT && canTakeEvent();
+    }
+
+    @HotPath
+    private boolean canTakeEvent() {
+        return isShedding ? writer.hasCapacityForStates() : writer.hasCapacity();
     }
 
     /** Routes a peer message by the group id in the message. */
@@ -308,6 +326,10 @@ public final class ConsensusAgent implements Agent {
                 RaftRoute.hasGroupId(length) ? groups.slotOf(RaftRoute.groupId(message, offset)) : GroupTable.NO_SLOT;
         if (slot == GroupTable.NO_SLOT) {
             counters.countUnknownGroup();
+            return;
+        }
+        // Empty appends are shed too. Rejecting one would make the leader send its entries again at once.
+        if (isShedding && RaftRoute.isReplication(message, offset)) {
             return;
         }
         RaftGroup group = groups.at(slot).group;
@@ -345,6 +367,8 @@ public final class ConsensusAgent implements Agent {
             requests.rejectUnknownGroup(event);
         } else if (writer.isStorageFull()) {
             requests.rejectStorageFull(event);
+        } else if (isShedding) {
+            requests.rejectOverload(event);
         } else {
             long index = requests.propose(groups.at(slot).group, event, body, offset, nowNs);
             if (index >= 0) {

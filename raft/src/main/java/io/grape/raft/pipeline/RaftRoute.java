@@ -1,5 +1,7 @@
 package io.grape.raft.pipeline;
 
+import io.grape.codecs.sbe.AppendEntriesDecoder;
+import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
@@ -27,6 +29,13 @@ final class RaftRoute {
     static int templateId(DirectBuffer message, int offset) {
         return message.getShort(offset + MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN)
                 & 0xFFFF;
+    }
+
+    /** Returns whether a message belongs to the replication of a log or a snapshot. The caller must have checked the length. */
+    @HotPath
+    static boolean isReplication(DirectBuffer message, int offset) {
+        int templateId = templateId(message, offset);
+        return templateId == AppendEntriesDecoder.TEMPLATE_ID || templateId == InstallSnapshotDecoder.TEMPLATE_ID;
     }
 
     /** Returns whether a single-group message names the given node as its sender. */

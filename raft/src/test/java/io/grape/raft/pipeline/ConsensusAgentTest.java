@@ -104,6 +104,29 @@ class ConsensusAgentTest {
     }
 
     @Test
+    void leaderSurvivesWhileEveryJournalIsFullAndWaitsForItsDisk() throws Exception {
+        start(3);
+        PipelineNode leader = awaitLeader();
+        runSteps(20, true);
+        long term = leader.consensus.status().term();
+        String large = "x".repeat(200_000);
+        int proposed = 0;
+        while (proposed < 40) {
+            propose(leader, ++proposed, large);
+            runSteps(100, false);
+        }
+        assertThat(leader.consensus.status().isLeader()).isTrue();
+        assertThat(leader.responses).contains("rejected " + proposed + " " + RequestSink.BACK_PRESSURE);
+
+        runSteps(1_000, true);
+        int accepted = proposed - leader.responses.size();
+        for (PipelineNode node : nodes) {
+            assertThat(node.consensus.status().term()).isEqualTo(term);
+            assertThat(node.appliedTexts.size()).isEqualTo(accepted);
+        }
+    }
+
+    @Test
     void threeNodesApplyTheSameEntriesInTheSameOrder() throws Exception {
         start(3);
         PipelineNode leader = awaitLeader();

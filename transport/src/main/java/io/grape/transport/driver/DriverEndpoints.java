@@ -279,7 +279,8 @@ final class DriverEndpoints {
                 MediaDriver.Context context) {
             super(portTracker, channel, statusIndicator, context);
             String mtu = channel.channelUri().get(CommonContext.MTU_LENGTH_PARAM_NAME);
-            int mtuLength = mtu == null ? context.mtuLength() : (int) SystemUtil.parseSize("mtu", mtu);
+            // The streams to a node share this endpoint, and the one with the shortest datagrams may have opened it.
+            int mtuLength = Math.max(context.mtuLength(), mtu == null ? 0 : (int) SystemUtil.parseSize("mtu", mtu));
             this.batch = new LazyBatch(super::send, () -> sendDatagramChannel, () -> null, mtuLength);
         }
 

@@ -25,6 +25,7 @@ public final class Progress {
     private int probeRetries;
     private long lastSentNs;
     private long lastAppendNs;
+    private long lastHeartbeatNs;
     private long lastContactNs;
     private long commitSent;
     private boolean isCommitRequested;
@@ -88,6 +89,7 @@ public final class Progress {
         ackedRequestSentNs = RoundTripEstimator.UNKNOWN;
         lastContactNs = nowNs;
         lastSentNs = nowNs;
+        lastHeartbeatNs = nowNs;
         resetHibernation();
         becomeProbe(next);
     }
@@ -219,6 +221,22 @@ public final class Progress {
     }
 
     /**
+     * Records a coalesced heartbeat and returns its request id.
+     *
+     * @param replacesAppend whether it carries all that an empty append would
+     */
+    @HotPath
+    public long sentHeartbeat(long nowNs, boolean replacesAppend) {
+        lastHeartbeatNs = nowNs;
+        return replacesAppend ? sentEmpty(nowNs) : roundTrip.onSend(nowNs);
+    }
+
+    /** Returns the time of the last coalesced heartbeat. */
+    public long lastHeartbeatNs() {
+        return lastHeartbeatNs;
+    }
+
+    /**
      * Records that the peer has durably replicated the log up to {@code matchIndex}.
      *
      * @return whether the match index advanced
@@ -264,14 +282,14 @@ public final class Progress {
         return sentNs;
     }
 
-    /** Records that this incarnation of the peer has answered an append. Until then, heartbeats are empty appends. */
+    /** Records that this incarnation of the peer has answered an append. Until then, it is sent empty appends. */
     @HotPath
     public void onAppendReply() {
         hasAnsweredAppend = true;
     }
 
     /**
-     * Returns whether heartbeats to the peer may be coalesced. A peer under repair gets empty appends instead, because
+     * Returns whether coalesced heartbeats may replace empty appends. A peer under repair needs the appends, because
      * only their responses report, durably, that the repair has ended.
      */
     public boolean mayCoalesce() {
