@@ -950,8 +950,11 @@
         <field name="collectionId" id="3" type="int32" description="Collection id"/>
         <data name="fields" id="4" type="varDataEncoding" description="Paths and types; see FieldListCodec"/>
     </sbe:message>
-    <sbe:message name="LinkReport" id="452" description="Peer message: the nodes from which the sender receives messages; sent up to four times per second">
+    <sbe:message name="LinkReport" id="452" description="Peer message: the sender's speed and clock, and the nodes from which it receives messages; sent up to four times per second">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
+        <field name="wallClockMs" id="8" type="int64" sinceVersion="7" description="The sender's wall clock, in milliseconds since the epoch"/>
+        <field name="waitNs" id="9" type="int64" sinceVersion="7" description="Recent peak of the mean time that a request waits for the sender's process or disk"/>
+        <field name="isSlow" id="10" type="BooleanType" sinceVersion="7" description="Whether the sender is so much slower than its peers that it should not lead"/>
         <group name="peers" id="2" dimensionType="groupSizeEncoding" description="Replaces the sender's previous report">
             <field name="nodeId" id="3" type="int32" description="Node id"/>
             <field name="isHeard" id="4" type="BooleanType" description="Whether a message from it arrived within the last four report intervals"/>
@@ -960,6 +963,7 @@
             <field name="firstNodeId" id="6" type="int32" description="One end"/>
             <field name="secondNodeId" id="7" type="int32" description="The other end"/>
         </group>
+        <data name="padding" id="11" type="varDataEncoding" sinceVersion="7" description="Zeros that occasionally fill a datagram, to test the path's MTU"/>
     </sbe:message>
     <sbe:message name="NodeAddresses" id="202" description="Peer message: lists node addresses, or requests them if empty; uses the bulk stream">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>

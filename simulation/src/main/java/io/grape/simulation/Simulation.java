@@ -158,6 +158,15 @@ public final class Simulation {
                 cluster -> new BrokenLinkCheck(cluster, config, random).run(from, to, bothDirections));
     }
 
+    /**
+     * Runs a seed in which some nodes become slow. Needs automatic placement.
+     *
+     * @param syncMs the duration of their syncs, or 0 to stop their processes for most of the time instead
+     */
+    public RunResult runWithSlowNodes(long seed, List<Integer> nodes, int syncMs) {
+        return run(seed, FaultScript.EMPTY, false, cluster -> new SlowNodeCheck(cluster, nodes, syncMs).run());
+    }
+
     private RunResult run(long seed, FaultScript script, boolean isTraced, Consumer<SimCluster> faults) {
         SimCluster cluster = new SimCluster(config, seed, script, isTraced, ReplicaTracer.NONE);
         Violation violation = null;

@@ -3,18 +3,24 @@ package io.grape.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.simulation.check.Violation;
+import io.grape.simulation.fault.Fault;
+import io.grape.simulation.fault.FaultScript;
+import io.grape.simulation.fault.TimedFault;
 import io.grape.simulation.node.Defect;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that drops and expiry delete only what they may, and that the workloads would notice if they did not. */
 @Tag("extended")
 class RetentionScenario {
+    private static final int THREE_DAYS_MS = 3 * 86_400_000;
     private static final SimulationConfig MIGRATING =
             SimulationConfig.of(3).withGroups(2).withMigrations(6, 4);
 
@@ -31,6 +37,44 @@ class RetentionScenario {
         assertThat(total.removedCollections()).as("removed collections").isPositive();
         assertThat(total.renewedReads()).as("reads of renewed points").isPositive();
         assertThat(total.expiredPoints()).as("expired points").isPositive().isLessThan(total.renewedReads());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {THREE_DAYS_MS, -THREE_DAYS_MS})
+    void oneWrongClockDeletesNothingEarly(int offsetMs) {
+        List<RunResult> runs = runWithEachClockWrong(Defect.NONE, offsetMs);
+
+        assertThat(runs).extracting(RunResult::violation).containsOnlyNulls();
+        RunStats total = runs.stream().map(RunResult::stats).reduce(RunStats.ZERO, RunStats::plus);
+        assertThat(total.removedCollections()).as("removed collections").isPositive();
+        assertThat(total.renewedReads()).as("reads of renewed points").isPositive();
+    }
+
+    @Test
+    void trustInOneClockIsDetected() {
+        assertThat(violations(runWithEachClockWrong(Defect.OWN_CLOCK_DECIDES, THREE_DAYS_MS)))
+                .anyMatch(message -> message.contains("were renewed until"))
+                .anyMatch(message -> message.contains("was removed before"));
+        assertThat(violations(runWithEachClockWrong(Defect.OWN_CLOCK_DECIDES, -THREE_DAYS_MS)))
+                .anyMatch(message -> message.contains("with a retention that ended"));
+    }
+
+    private static List<RunResult> runWithEachClockWrong(Defect defect, int offsetMs) {
+        Simulation simulation = new Simulation(SimulationConfig.of(3).with(defect));
+        return IntStream.range(0, 9)
+                .mapToObj(run -> simulation.run(
+                        1 + run / 3,
+                        new FaultScript(List.of(new TimedFault(0, new Fault.WallClockOffset(run % 3, offsetMs)))),
+                        false))
+                .toList();
+    }
+
+    private static List<String> violations(List<RunResult> runs) {
+        return runs.stream()
+                .map(RunResult::violation)
+                .filter(Objects::nonNull)
+                .map(Violation::getMessage)
+                .toList();
     }
 
     @ParameterizedTest(name = "{0} violates {1}")

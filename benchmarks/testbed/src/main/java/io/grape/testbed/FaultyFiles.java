@@ -107,10 +107,10 @@ final class FaultyFiles implements FileOps {
         }
 
         private void delaySync() {
-            long deadlineNs = System.nanoTime() + TimeUnit.MICROSECONDS.toNanos(faults.syncDelayUs());
-            // Park in a loop, because the pipeline unparks this thread whenever it has new work.
-            while (deadlineNs - System.nanoTime() > 0) {
-                LockSupport.parkNanos(deadlineNs - System.nanoTime());
+            long startNs = System.nanoTime();
+            // The delay is read again, so that healing releases a sync that hangs.
+            while (System.nanoTime() - startNs < TimeUnit.MICROSECONDS.toNanos(faults.syncDelayUs())) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
             }
         }
 

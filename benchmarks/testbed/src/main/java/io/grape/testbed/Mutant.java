@@ -59,6 +59,18 @@ public enum Mutant {
             "io.grape.store.deduplication.DeduplicationWindow",
             "contains",
             code -> code.iconst_0().ireturn())),
+    /** Appends take the place of heartbeats, and share their stream. Detected by large batches on a slow link. */
+    HEARTBEATS_BEHIND_DATA(
+            new Mutation(
+                    "io.grape.transport.StreamId",
+                    "io.grape.transport.NodeTransport",
+                    "isControl",
+                    code -> code.iconst_0().ireturn()),
+            new Mutation(
+                    "io.grape.raft.core.Role",
+                    "io.grape.raft.core.Replicator",
+                    "coalescedHeartbeatDueNs",
+                    code -> code.loadConstant(Long.MAX_VALUE).lreturn())),
     /** A checkpoint refers to unsynced rows. Detected by power cuts on a dedicated file system. */
     CHECKPOINT_NOT_SYNCED(
             new Mutation(

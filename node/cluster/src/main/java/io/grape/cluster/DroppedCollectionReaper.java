@@ -60,7 +60,10 @@ public final class DroppedCollectionReaper implements Agent {
 
     private record StoreFiles(int collectionId, long bytes) {}
 
-    /** @param metadata proposes to the metadata group from this agent's thread */
+    /**
+     * @param metadata proposes to the metadata group from this agent's thread
+     * @param resources its wall clock must be a time that a majority of the nodes have reached
+     */
     public DroppedCollectionReaper(HostedGroups groups, NodeLimits limits, Proposer metadata, NodeResources resources) {
         this.groups = groups;
         this.budget = resources.budget();
@@ -111,7 +114,6 @@ public final class DroppedCollectionReaper implements Agent {
     }
 
     private @Nullable String reasonToRemove(CollectionDescriptor collection, boolean isShort) {
-        // A follower with a wrong clock must not shorten the retention.
         Instant keptUntil =
                 Objects.requireNonNull(collection.definition().drop()).keptUntil();
         if (groups.metadata().status().isLeader() && resources.wallClock().time() >= keptUntil.toEpochMilli()) {

@@ -47,7 +47,7 @@ public final class ExpiryAgent implements Agent {
     /**
      * @param dataGroups returns the same list until the local replicas change
      * @param clock schedules the work
-     * @param wallClock decides which points have expired
+     * @param wallClock decides which points have expired; a time that a majority of the nodes have reached
      */
     public ExpiryAgent(Supplier<List<HostedGroup>> dataGroups, NanoClock clock, EpochClock wallClock) {
         this.clock = clock;

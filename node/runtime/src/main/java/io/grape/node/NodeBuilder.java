@@ -4,6 +4,7 @@ import io.grape.cluster.health.DutyCycles;
 import io.grape.cluster.health.ForeignPeers;
 import io.grape.cluster.health.HealthMonitor;
 import io.grape.cluster.health.PipelineProbe;
+import io.grape.cluster.monitor.SlowNodeDetector;
 import io.grape.cluster.placement.PlacementPolicy;
 import io.grape.codecs.MessageLimits;
 import io.grape.node.StorageOpener.Storage;
@@ -76,7 +77,6 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.SystemEpochClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -207,7 +207,7 @@ final class NodeBuilder {
                 new SecureRandom().nextLong(1, Long.MAX_VALUE),
                 new NodeResources(
                         clock,
-                        SystemEpochClock.INSTANCE,
+                        environment.wallClock(),
                         telemetry.budget(),
                         ResidentMemory.ofProcess()::usedPercent,
                         workload.pressure())));
@@ -242,6 +242,7 @@ final class NodeBuilder {
                                 journals::writtenPosition,
                                 node.queries().counters(),
                                 clock)));
+        telemetry.register(agents.comparisons(), node.nodes());
         threads.startHealth(health, agents.indexReports());
         resources.push(() -> transferLeadership(node.pipelines()));
         resources.push(threads::prepareToStop);
@@ -319,7 +320,7 @@ final class NodeBuilder {
                 probes,
                 admissionCycles,
                 agents.monitoring().monitor().peers()::suspected,
-                agents.links(),
+                agents.comparisons(),
                 agents.isUndecided(),
                 telemetry.budget().disk(),
                 config.limits());
@@ -413,7 +414,8 @@ final class NodeBuilder {
                 MigrationLimits.DEFAULT,
                 MigrationGuards.ALL,
                 placementPolicy(),
-                config.operation().balance());
+                config.operation().balance(),
+                SlowNodeDetector.Timing.DEFAULT);
     }
 
     /** Creates the agent that applies the entries of a pipeline's groups and captures their state for checkpoints. */

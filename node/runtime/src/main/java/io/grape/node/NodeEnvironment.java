@@ -4,7 +4,9 @@ import io.grape.codecs.FeatureVersion;
 import io.grape.platform.file.FileOps;
 import io.grape.platform.file.PlatformFiles;
 import io.grape.transport.fault.LinkFaults;
+import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
@@ -14,27 +16,38 @@ import org.agrona.concurrent.SystemNanoClock;
  * @param linkFaults network faults between this node and its peers
  * @param files the journal's file operations; used only if the node has peers
  * @param clock monotonic clock for consensus, sessions and checkpoints
+ * @param wallClock the time since the epoch, for expiry and retention
  * @param featureVersion the highest feature version to support; a higher one imitates a later release
  * @param loadListener runs when the journals are recovered, before the stores and graphs are loaded
  */
 public record NodeEnvironment(
-        LinkFaults linkFaults, FileOps files, NanoClock clock, int featureVersion, Runnable loadListener) {
+        LinkFaults linkFaults,
+        FileOps files,
+        NanoClock clock,
+        EpochClock wallClock,
+        int featureVersion,
+        Runnable loadListener) {
     /** The real file system and clock, with no injected faults. */
     public static final NodeEnvironment DEFAULT =
             new NodeEnvironment(LinkFaults.NONE, new PlatformFiles(), SystemNanoClock.INSTANCE);
 
     /** Creates an environment that supports every feature version of this build. */
     public NodeEnvironment(LinkFaults linkFaults, FileOps files, NanoClock clock) {
-        this(linkFaults, files, clock, FeatureVersion.LATEST, () -> {});
+        this(linkFaults, files, clock, SystemEpochClock.INSTANCE, FeatureVersion.LATEST, () -> {});
     }
 
     /** Returns a copy that supports feature versions up to the given one. */
     public NodeEnvironment withFeatureVersion(int version) {
-        return new NodeEnvironment(linkFaults, files, clock, version, loadListener);
+        return new NodeEnvironment(linkFaults, files, clock, wallClock, version, loadListener);
+    }
+
+    /** Returns a copy with another {@link #wallClock}. */
+    public NodeEnvironment withWallClock(EpochClock other) {
+        return new NodeEnvironment(linkFaults, files, clock, other, featureVersion, loadListener);
     }
 
     /** Returns a copy with another {@link #loadListener}. */
     public NodeEnvironment withLoadListener(Runnable listener) {
-        return new NodeEnvironment(linkFaults, files, clock, featureVersion, listener);
+        return new NodeEnvironment(linkFaults, files, clock, wallClock, featureVersion, listener);
     }
 }

@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import io.grape.cluster.monitor.PeerComparisons;
 import io.grape.codecs.FaultException;
 import io.grape.node.assembly.Pipeline;
 import io.grape.node.assembly.ReplicaLifecycle;
@@ -9,6 +10,7 @@ import io.grape.query.trace.RequestTracer;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.pipeline.ConsensusAgent;
+import io.grape.server.ClusterNodes;
 import io.grape.server.events.Events;
 import io.grape.server.metrics.AeronCounters;
 import io.grape.server.metrics.CheckpointMetrics;
@@ -22,6 +24,7 @@ import io.grape.server.metrics.JournalView;
 import io.grape.server.metrics.LatencyRecorder;
 import io.grape.server.metrics.MetricRegistrar;
 import io.grape.server.metrics.NodeMetrics;
+import io.grape.server.metrics.PeerMetrics;
 import io.grape.server.metrics.ProgressTimer;
 import io.grape.server.metrics.QueryMetrics;
 import io.grape.server.metrics.RequestMetrics;
@@ -91,6 +94,10 @@ final class NodeTelemetry {
 
     void register(QueryMetrics queries) {
         queries.register(registrar);
+    }
+
+    void register(PeerComparisons comparisons, ClusterNodes nodes) {
+        new PeerMetrics(comparisons.slowNodes(), comparisons.clock(), nodes::members).register(registrar);
     }
 
     void register(Scrubber scrubber, HostedGroups hosted, List<Pipeline> pipelines) {

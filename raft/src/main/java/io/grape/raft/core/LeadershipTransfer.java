@@ -16,6 +16,7 @@ final class LeadershipTransfer {
     private final RaftPublisher publisher;
     private long lastTimeoutNowNs;
     private boolean timeoutNowSent;
+    private boolean isForced;
 
     LeadershipTransfer(RaftState state, RaftPublisher publisher) {
         this.state = state;
@@ -32,7 +33,13 @@ final class LeadershipTransfer {
         state.transferDeadlineNs = nowNs + state.config.timing().electionTimeoutNs();
         state.leaseRevoked = true;
         timeoutNowSent = false;
+        isForced = false;
         return true;
+    }
+
+    /** Lets the current transfer proceed halfway to its deadline, even if the target has not caught up. */
+    void force() {
+        isForced = true;
     }
 
     /**
@@ -47,7 +54,9 @@ final class LeadershipTransfer {
         }
         boolean sentRecently = timeoutNowSent
                 && nowNs - lastTimeoutNowNs < state.config.timing().heartbeatIntervalNs();
-        if (!sentRecently && peer.match() == state.log.lastIndex()) {
+        boolean isOverdue = isForced
+                && state.transferDeadlineNs - nowNs < state.config.timing().electionTimeoutNs() / 2;
+        if (!sentRecently && (isOverdue || peer.match() == state.log.lastIndex())) {
             sendTimeoutNow(peer, out);
             timeoutNowSent = true;
             lastTimeoutNowNs = nowNs;

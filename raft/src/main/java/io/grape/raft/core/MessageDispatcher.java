@@ -467,6 +467,10 @@ final class MessageDispatcher {
         return transfer.start(target, nowNs);
     }
 
+    void forceTransfer() {
+        transfer.force();
+    }
+
     long startMembershipChange(Membership target, long nowNs) {
         return membershipChange.start(target, nowNs);
     }

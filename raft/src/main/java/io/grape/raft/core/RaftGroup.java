@@ -246,6 +246,18 @@ public final class RaftGroup {
     }
 
     /**
+     * Like {@link #transferLeadership}, for a leader that may be unable to send its log. The target campaigns after half an
+     * election timeout even if it has not caught up, which can discard uncommitted entries.
+     */
+    public boolean yieldLeadership(int target, long nowNs) {
+        boolean isStarted = transferLeadership(target, nowNs);
+        if (isStarted) {
+            dispatcher.forceTransfer();
+        }
+        return isStarted;
+    }
+
+    /**
      * Gives up leadership until the replica is reopened, because the state machine has failed. The log is intact, so the
      * replica still votes and stores entries. It campaigns only if it is the only voter, and reports itself as behind so
      * that no leader selects it. A leader rejects proposals and transfers leadership instead of stepping down, because it may have the only

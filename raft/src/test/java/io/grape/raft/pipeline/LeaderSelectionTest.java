@@ -154,6 +154,34 @@ class LeaderSelectionTest {
     }
 
     /** Runs duty cycles 60 ms apart, as on an overloaded machine. */
+    @Test
+    void slowLeaderYieldsAndIsNotPreferredUntilItRecovers() throws Exception {
+        GroupNode slow = leader();
+        preferOnAll(slow);
+        setSlow(slow.nodeId);
+        cluster.run(1_000);
+        assertThat(leader()).isNotSameAs(slow);
+        assertThat(becomesLeaderWithin(slow, 6_000, true)).isFalse();
+
+        setSlow(-1);
+        assertThat(becomesLeaderWithin(slow, 6_000, false)).isTrue();
+    }
+
+    @Test
+    void slowLeaderStaysIfTheOthersAreNoQuorum() throws Exception {
+        GroupNode slow = leader();
+        cluster.kill((slow.nodeId + 1) % 3);
+        cluster.run(2_000);
+        setSlow(slow.nodeId);
+
+        assertThat(becomesLeaderWithin(cluster.node((slow.nodeId + 2) % 3), 5_000, true))
+                .isFalse();
+    }
+
+    private void setSlow(int nodeId) {
+        cluster.runningNodes().forEach(node -> node.consensus.placement().setSlowNodes(id -> id == nodeId));
+    }
+
     private void runSlowCycles(int cycles) throws Exception {
         for (int cycle = 0; cycle < cycles; cycle++) {
             for (GroupNode node : cluster.runningNodes()) {

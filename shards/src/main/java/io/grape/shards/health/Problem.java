@@ -18,6 +18,9 @@ public record Problem(Kind kind, int nodeId, int groupId, int collectionId, bool
     /** In place of an id, means that the problem is not limited to one node, group or collection. */
     public static final int ALL = -1;
 
+    /** In place of a collection id, means that the problem affects the status of no collection. */
+    public static final int NO_COLLECTION = -2;
+
     /** A consequence of a problem, beyond making its group yellow. */
     public enum Effect {
         /** The replica does not count towards a quorum. */
@@ -39,6 +42,12 @@ public record Problem(Kind kind, int nodeId, int groupId, int collectionId, bool
         UNREACHABLE(Effect.NO_ACKNOWLEDGEMENTS),
         /** Two running nodes cannot reach each other, in one or both directions. */
         BROKEN_LINK,
+        /** A node receives a peer's heartbeats, but not its data. */
+        SMALL_MTU,
+        /** A node's disk or process is much slower than those of its peers, or was until recently. */
+        SLOW_NODE,
+        /** A node's wall clock differs from those of its peers, or has jumped. */
+        CLOCK_OFFSET,
         /** A replica does not follow the group's leader. */
         NO_LEADER(Effect.NO_ACKNOWLEDGEMENTS, Effect.NOT_READY),
         /** A replica's storage is new, rolled back or under repair. */

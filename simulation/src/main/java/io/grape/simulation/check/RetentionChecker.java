@@ -6,12 +6,16 @@ import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CollectionDescriptor;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 
 /**
- * Checks that a collection leaves the catalog only after it was dropped, and after some node's clock has shown the end of
- * its retention. The workloads never ask for an earlier removal, and the simulated nodes never need the space.
+ * Checks that a collection leaves the catalog only after it was dropped, and after two nodes' clocks have shown the end of
+ * its retention, whose start no single clock may have set back. The workloads never ask for an earlier removal, and the simulated nodes never need the space.
  */
 final class RetentionChecker {
+    /** More than a drop can take from its leader's clock to its commit. */
+    private static final long MAX_COMMIT_DELAY_MS = 60_000;
+
     private final WallClocks clocks;
     private List<CollectionDefinition> definitions = List.of();
     private long revision;
@@ -31,20 +35,33 @@ final class RetentionChecker {
                 checkRemoval(previous);
             }
         }
+        catalog.dropped().stream()
+                .map(CollectionDescriptor::definition)
+                .filter(dropped -> !definitions.contains(dropped))
+                .forEach(this::checkDrop);
         revision = catalog.revision();
         definitions = catalog.allIncludingDropped().stream()
                 .map(CollectionDescriptor::definition)
                 .toList();
     }
 
+    private void checkDrop(CollectionDefinition dropped) {
+        Instant keptUntil = Objects.requireNonNull(dropped.drop()).keptUntil();
+        if (keptUntil.toEpochMilli() < clocks.earliestSupportedTimeMs() - MAX_COMMIT_DELAY_MS) {
+            throw new Violation(
+                    Violation.Invariant.DROP_IS_RETAINED,
+                    "collection " + dropped.id() + " was dropped with a retention that ended at " + keptUntil);
+        }
+    }
+
     private void checkRemoval(CollectionDefinition removed) {
         CollectionDefinition.Drop drop = removed.drop();
-        if (drop == null || drop.keptUntil().toEpochMilli() > clocks.latestReadingMs()) {
+        if (drop == null || drop.keptUntil().toEpochMilli() > clocks.supportedTimeMs()) {
             throw new Violation(
                     Violation.Invariant.DROP_IS_RETAINED,
                     "collection " + removed.id() + " was removed "
                             + (drop == null ? "without a retention" : "before " + drop.keptUntil())
-                            + "; the latest time on any node was " + Instant.ofEpochMilli(clocks.latestReadingMs()));
+                            + "; the latest time on two nodes was " + Instant.ofEpochMilli(clocks.supportedTimeMs()));
         }
         removals++;
     }

@@ -187,7 +187,7 @@ public final class ScriptGenerator {
         for (int i = randomCount(3); i > 0; i--) {
             int node = randomNode();
             int atMs = randomTimeMs();
-            int maxOffsetMs = chance(80) ? 3_000 : DAY_MS;
+            int maxOffsetMs = chance(50) ? 3_000 : 3 * DAY_MS;
             add(atMs, new Fault.WallClockOffset(node, randomBetween(-maxOffsetMs, maxOffsetMs)));
             add(atMs + randomBetween(50, 1_500), new Fault.WallClockOffset(node, 0));
         }
@@ -200,7 +200,7 @@ public final class ScriptGenerator {
             switch (random.nextInt(3)) {
                 case 0 -> add(atMs, new Fault.FailSync(node));
                 case 1 -> {
-                    add(atMs, new Fault.SlowSync(node, randomBetween(5, 300)));
+                    add(atMs, new Fault.SlowSync(node, randomBetween(5, chance(50) ? 300 : 3_000)));
                     add(atMs + randomBetween(50, 1_500), new Fault.SlowSync(node, 0));
                 }
                 default -> {

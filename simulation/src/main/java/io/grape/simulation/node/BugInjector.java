@@ -4,6 +4,7 @@ import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.Consistency;
 import io.grape.codecs.sbe.DropCollectionEncoder;
 import io.grape.codecs.sbe.GetDecoder;
+import io.grape.codecs.sbe.LinkReportEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.ReadIndexResponseEncoder;
 import io.grape.codecs.sbe.SearchDecoder;
@@ -59,9 +60,21 @@ final class BugInjector implements NodeStreams {
                         long readIndex = message.getLong(field, ByteOrder.LITTLE_ENDIAN);
                         message.putLong(field, Math.min(readIndex, 0), ByteOrder.LITTLE_ENDIAN);
                     }
+                    if (header.wrap(buffer, offset).templateId() == LinkReportEncoder.TEMPLATE_ID) {
+                        alterReport(new LinkReportEncoder().wrap(new UnsafeBuffer(buffer), offset + BODY_OFFSET));
+                    }
                     return handler.onMessage(buffer, offset, length, stream);
                 },
                 limit);
+    }
+
+    /** Release 0.4.0, whose reports lack these fields, had both defects. */
+    private void alterReport(LinkReportEncoder report) {
+        if (defect == Defect.OWN_CLOCK_DECIDES) {
+            report.wallClockMs(LinkReportEncoder.wallClockMsNullValue());
+        } else if (defect == Defect.SLOW_LEADER_STAYS) {
+            report.waitNs(LinkReportEncoder.waitNsNullValue());
+        }
     }
 
     @Override

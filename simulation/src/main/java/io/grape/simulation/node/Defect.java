@@ -36,6 +36,10 @@ public enum Defect {
     DROP_LOSES_POINT,
     /** Expiry deletes the points that the leader found, even if they have been renewed since. */
     EXPIRY_IGNORES_RENEWAL,
+    /** A node takes its own wall clock for that of every peer. */
+    OWN_CLOCK_DECIDES,
+    /** No node finds its peers faster than itself. */
+    SLOW_LEADER_STAYS,
     /** Disables guard 1: a sealed source resumes writes on its own, as if after a timeout. */
     UNSEALS_BY_TIMER,
     /** Disables guard 2: the destination is reported ready before its copy is complete. */

@@ -2,6 +2,7 @@ package io.grape.simulation.node;
 
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.monitor.BalanceSettings;
+import io.grape.cluster.monitor.SlowNodeDetector;
 import io.grape.cluster.placement.GroupGrowth;
 import io.grape.cluster.placement.PlacementPolicy;
 import io.grape.codecs.FeatureVersion;
@@ -72,6 +73,10 @@ public record NodeSettings(
      * leaves.
      */
     private static final int LEASE_PERCENT = 80;
+
+    /** Short enough that the slow syncs of a random script move leaders. */
+    private static final SlowNodeDetector.Timing SLOW_NODES =
+            new SlowNodeDetector.Timing(500 * MS, 450 * MS, 2_500 * MS);
 
     private static final int MAX_MOVES_PER_ENTRY = 51;
 
@@ -157,7 +162,8 @@ public record NodeSettings(
                 MIGRATION_LIMITS,
                 defect.guards(),
                 placement,
-                balance);
+                balance,
+                SLOW_NODES);
     }
 
     /** Returns the shard table at bootstrap. */

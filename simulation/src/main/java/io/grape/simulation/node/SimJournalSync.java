@@ -35,7 +35,7 @@ final class SimJournalSync {
         this.visiblePosition = agent.durablePosition();
     }
 
-    /** Sets the additional latency of every sync. */
+    /** Sets the additional latency of every sync, including one that is running. */
     void setExtraLatency(long latencyNs) {
         extraLatencyNs = latencyNs;
     }
@@ -48,7 +48,7 @@ final class SimJournalSync {
     void doWork(long nowNs) {
         if (!isRunning) {
             startSync(nowNs);
-        } else if (nowNs - endNs >= 0) {
+        } else if (nowNs - endNs >= extraLatencyNs) {
             if (!isPersisted) {
                 sync();
             }
@@ -62,7 +62,7 @@ final class SimJournalSync {
             return;
         }
         isRunning = true;
-        endNs = nowNs + MIN_LATENCY_NS + random.nextLong(MAX_LATENCY_NS - MIN_LATENCY_NS) + extraLatencyNs;
+        endNs = nowNs + MIN_LATENCY_NS + random.nextLong(MAX_LATENCY_NS - MIN_LATENCY_NS);
         isPersisted = random.nextBoolean();
         if (isPersisted) {
             sync();

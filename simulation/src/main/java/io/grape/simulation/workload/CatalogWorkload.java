@@ -92,7 +92,7 @@ final class CatalogWorkload {
         int roll = random.nextInt(100);
         if (collection.definition().isDropped()) {
             // Some are left until the end of their retention, which an undrop can then race with.
-            if (roll < 25) {
+            if (roll < 10) {
                 undrop(collection, collection.name());
             }
         } else if (roll < 10) {

@@ -101,7 +101,7 @@ public final class RetainedPoints {
 
     /** Checks a linearizable read that began after the points were renewed until the deadline. */
     void checkRenewed(List<Long> renewed, long deadlineMs, Set<Long> found) {
-        if (deadlineMs <= clocks.latestReadingMs()) {
+        if (deadlineMs <= clocks.supportedTimeMs()) {
             return;
         }
         List<Long> missing = missing(renewed, found);
@@ -109,7 +109,7 @@ public final class RetainedPoints {
             throw new Violation(
                     Violation.Invariant.RENEWED_POINT_SURVIVES,
                     "points " + missing + " were renewed until " + Instant.ofEpochMilli(deadlineMs)
-                            + ", which no node's clock has reached, but have been deleted");
+                            + ", which at most one clock has reached, but have been deleted");
         }
         renewedReads++;
     }

@@ -2,6 +2,7 @@ package io.grape.simulation.world;
 
 import java.time.Instant;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
@@ -13,13 +14,16 @@ public final class WallClocks {
 
     private final NanoClock globalClock;
     private final long[] offsetsMs;
-    private long latestReadingMs;
+    private final long[] latestReadingsMs;
+    private final long[] lowestOffsetsMs;
 
     /** Creates clocks that differ slightly, as synchronized ones do. */
     public WallClocks(NanoClock globalClock, int nodes, SplittableRandom random) {
         this.globalClock = globalClock;
         this.offsetsMs = random.longs(nodes, -MAX_INITIAL_OFFSET_MS, MAX_INITIAL_OFFSET_MS)
                 .toArray();
+        this.latestReadingsMs = new long[nodes];
+        this.lowestOffsetsMs = offsetsMs.clone();
     }
 
     /** Returns the true time since the epoch, which the clients use. */
@@ -31,7 +35,7 @@ public final class WallClocks {
     public EpochClock of(int nodeId) {
         return () -> {
             long timeMs = trueTimeMs() + offsetsMs[nodeId];
-            latestReadingMs = Math.max(latestReadingMs, timeMs);
+            latestReadingsMs[nodeId] = Math.max(latestReadingsMs[nodeId], timeMs);
             return timeMs;
         };
     }
@@ -39,10 +43,20 @@ public final class WallClocks {
     /** Sets how far a node's clock is ahead of the true time. A negative offset puts it behind. */
     public void setOffset(int nodeId, long offsetMs) {
         offsetsMs[nodeId] = offsetMs;
+        lowestOffsetsMs[nodeId] = Math.min(lowestOffsetsMs[nodeId], offsetMs);
     }
 
-    /** Returns the latest time that any node has read. Nothing with a later deadline may have been deleted. */
-    public long latestReadingMs() {
-        return latestReadingMs;
+    /** Returns the latest time that two nodes have read. Nothing with a later deadline may have been deleted. */
+    public long supportedTimeMs() {
+        return -secondLowest(LongStream.of(latestReadingsMs).map(timeMs -> -timeMs));
+    }
+
+    /** Returns the earliest time that two clocks could show now, given how far they have been behind. */
+    public long earliestSupportedTimeMs() {
+        return trueTimeMs() + secondLowest(LongStream.of(lowestOffsetsMs));
+    }
+
+    private static long secondLowest(LongStream values) {
+        return values.sorted().limit(2).max().orElseThrow();
     }
 }

@@ -1,7 +1,10 @@
 package io.grape.cluster.health;
 
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.monitor.ClusterClock;
 import io.grape.cluster.monitor.LinkMonitor;
+import io.grape.cluster.monitor.PeerComparisons;
+import io.grape.cluster.monitor.SlowNodeDetector;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.health.Health;
@@ -33,12 +36,17 @@ public final class HealthMonitor implements Agent {
     /** Time between observations. */
     public static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** The stalls that have the same effect on every replica, so that nodes can compare them. */
+    private static final Set<Kind> STALLS = Set.of(Kind.PIPELINE_STALLED, Kind.SYNC_STALLED, Kind.APPLY_STALLED);
+
     private final HostedGroups groups;
     private final ClusterState cluster;
     private final ForeignPeers foreignPeers;
     private final IntPredicate isDiverged;
     private final Supplier<List<Problem>> otherProblems;
     private final LinkMonitor links;
+    private final SlowNodeDetector slowNodes;
+    private final ClusterClock clusterClock;
     private final QuorumWatch quorums;
     private final ProgressCheck progress;
     private final StorageCheck storage;
@@ -60,7 +68,7 @@ public final class HealthMonitor implements Agent {
      * @param pipelines the probe of each pipeline, by number
      * @param admission the duty cycles of the admission thread
      * @param suspected supplies the peers that the failure detector suspects
-     * @param links detects broken links
+     * @param comparisons detect broken links, slow nodes and wrong clocks
      * @param isDiverged tests whether a group's replicas differ without a majority
      * @param disk monitors the data directory's volume
      * @param limits the storage budgets
@@ -74,7 +82,7 @@ public final class HealthMonitor implements Agent {
             List<PipelineProbe> pipelines,
             DutyCycles admission,
             Supplier<Set<Integer>> suspected,
-            LinkMonitor links,
+            PeerComparisons comparisons,
             IntPredicate isDiverged,
             DiskSpaceMonitor disk,
             NodeLimits limits) {}
@@ -86,10 +94,11 @@ public final class HealthMonitor implements Agent {
         this.foreignPeers = sources.foreignPeers();
         this.isDiverged = sources.isDiverged();
         this.otherProblems = sources.otherProblems();
-        this.links = sources.links();
+        this.links = sources.comparisons().links();
+        this.slowNodes = sources.comparisons().slowNodes();
+        this.clusterClock = sources.comparisons().clock();
         this.quorums = new QuorumWatch(groups.nodeId());
-        this.progress = new ProgressCheck(
-                groups, sources.pipelines(), sources.admission(), sources.suspected(), links::brokenLinks);
+        this.progress = new ProgressCheck(groups, sources.pipelines(), sources.admission(), sources.suspected(), links);
         this.storage = new StorageCheck(groups, sources.disk(), sources.limits());
         this.reports = new PeerReports(
                 groups, peers, sources.keysDigest(), Runtime.version().feature(), clock);
@@ -105,6 +114,9 @@ public final class HealthMonitor implements Agent {
         }
         nextRunNs = runningNs + INTERVAL_NS;
         List<Problem> problems = new ArrayList<>(progress.run(runningNs));
+        slowNodes.setStalledThread(problems.stream().map(Problem::kind).anyMatch(STALLS::contains));
+        problems.addAll(slowNodes.problems());
+        problems.addAll(clusterClock.problems());
         problems.addAll(storage.collections());
         problems.addAll(skippedEntries());
         for (HostedGroup group : groups.dataGroups()) {

@@ -2,6 +2,7 @@ package io.grape.cluster.health;
 
 import io.grape.cluster.health.PipelineProbe.Follower;
 import io.grape.cluster.health.ProgressWatch.State;
+import io.grape.cluster.monitor.LinkMonitor;
 import io.grape.cluster.monitor.LinkMonitor.Link;
 import io.grape.raft.journal.PipelineLayout;
 import io.grape.shards.health.Problem;
@@ -22,7 +23,7 @@ final class ProgressCheck {
     private final DutyCycles admission;
     private final PipelineLayout layout;
     private final Supplier<Set<Integer>> suspected;
-    private final Supplier<Set<Link>> brokenLinks;
+    private final LinkMonitor links;
 
     // A watch that a run does not update is dropped, because its subject has caught up or is gone.
     private Map<Subject, ProgressWatch> previous = new HashMap<>();
@@ -36,13 +37,13 @@ final class ProgressCheck {
             List<PipelineProbe> pipelines,
             DutyCycles admission,
             Supplier<Set<Integer>> suspected,
-            Supplier<Set<Link>> brokenLinks) {
+            LinkMonitor links) {
         this.groups = groups;
         this.pipelines = pipelines;
         this.admission = admission;
         this.layout = new PipelineLayout(pipelines.size() - 1);
         this.suspected = suspected;
-        this.brokenLinks = brokenLinks;
+        this.links = links;
     }
 
     /** Returns the current problems. The time must exclude pauses of the process. */
@@ -51,14 +52,21 @@ final class ProgressCheck {
         previous = current;
         current = new HashMap<>();
         List<Problem> problems = new ArrayList<>();
-        for (Link link : brokenLinks.get()) {
+        for (int sender : links.blockedSenders()) {
+            String message = "node " + groups.nodeId() + " receives the heartbeats of node " + sender
+                    + " but not its data, so the path between them probably drops long datagrams. Raise its MTU to 1280,"
+                    + " or start nodes and clients with the JVM option -Daeron.mtu.length=N, where N is a multiple of"
+                    + " 32 and at least 48 below the path's MTU";
+            problems.add(Problem.of(Kind.SMALL_MTU, Problem.ALL, Problem.ALL, false, message));
+        }
+        for (Link link : links.brokenLinks()) {
             String message = "the link between node " + link.first() + " and node " + link.second()
                     + " is broken, although both are running; check their routes and firewalls";
             problems.add(Problem.of(Kind.BROKEN_LINK, Problem.ALL, Problem.ALL, false, message));
         }
         for (int nodeId : suspected.get()) {
             // The other end of a broken link still counts towards quorums.
-            boolean isHeardByOthers = brokenLinks.get().contains(Link.between(groups.nodeId(), nodeId));
+            boolean isHeardByOthers = links.brokenLinks().contains(Link.between(groups.nodeId(), nodeId));
             // A suspicion must last, because an overloaded machine causes brief ones.
             if (!isHeardByOthers && watch(nodeId, Problem.ALL, 0, 1) == State.STALLED) {
                 problems.add(Problem.of(

@@ -8,6 +8,7 @@ import io.grape.codecs.sbe.LinkReportEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.platform.HotPath;
+import io.grape.raft.pipeline.LeaderPlacement;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.shards.health.PauseAwareClock;
 import java.util.ArrayList;
@@ -33,8 +34,11 @@ import org.slf4j.LoggerFactory;
  * link is broken if one end receives none from the other, although a third node does. See Ng, Haridi and Carbone, "Omni-Paxos"
  * (EuroSys 2023), section 2, on partial connectivity.
  *
- * <p>Confined to the ingress thread, except for {@link #brokenLinks} and {@link #silentNodes}. Allocates only while a node
- * is silent or a link is avoided.
+ * <p>A link is also broken if it is <em>blocked</em>: heartbeats arrive, but the stream of appends and reports does not
+ * advance. The usual cause is a path that drops long datagrams (RFC 2923, section 2.1), so some reports are padded to reveal
+ * it before the first large write.
+ *
+ * <p>Confined to the ingress thread, except where noted. Allocates only while a node is silent or a link is avoided.
  */
 public final class LinkMonitor implements PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(LinkMonitor.class);
@@ -54,17 +58,24 @@ public final class LinkMonitor implements PeriodicTask {
     /** Leaders avoid a link for this long after it has recovered, so that they do not follow one that flaps. */
     private static final int AVOIDANCE_INTERVALS = 40;
 
-    /** Outweighs the links that have recovered, which have a penalty of 1. */
-    private static final int BROKEN_LINK_PENALTY = 1_000;
+    /** A link is blocked after this many intervals of heartbeats without data. */
+    private static final int BLOCKED_INTERVALS = 12;
+
+    private static final int REPORTS_PER_PADDING = 20;
+
+    /** Longer than a datagram on Ethernet. */
+    private static final byte[] PADDING = new byte[1_500];
 
     private final int nodeId;
     private final Supplier<List<MemberConfig>> members;
     private final PeerSender sender;
     private final Consumer<IntUnaryOperator> onPenalties;
+    private final List<ReportPart> parts;
     private final long intervalNs;
     private final PauseAwareClock runningTime;
     private final Int2ObjectHashMap<Peer> peers = new Int2ObjectHashMap<>();
     private final Hearing local = new Hearing();
+    private final IntHashSet blocked = new IntHashSet();
     private final Map<Link, Double> evidence = new HashMap<>();
     private final Map<Link, Long> avoidedUntilNs = new HashMap<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
@@ -77,6 +88,8 @@ public final class LinkMonitor implements PeriodicTask {
     private List<Link> confirmedLinks = List.of();
     private long runningNs;
     private long nextReportNs;
+    private long reportCount;
+    private volatile Set<Integer> blockedSenders = Set.of();
     private volatile Set<Link> brokenLinks = Set.of();
     private volatile Set<Integer> silentNodes = Set.of();
 
@@ -113,6 +126,7 @@ public final class LinkMonitor implements PeriodicTask {
         final Hearing reported = new Hearing();
         boolean hasMadeContact;
         long silentSinceNs;
+        int intervalsWithoutData;
 
         Peer(int nodeId, long nowNs) {
             this.nodeId = nodeId;
@@ -126,40 +140,51 @@ public final class LinkMonitor implements PeriodicTask {
      * @param members supplies the nodes of the cluster
      * @param onPenalties called on each change, with a thread-safe function from a node id to a penalty for its links that
      *     are or were recently broken
+     * @param parts the users of the other fields of a report
      */
     public LinkMonitor(
             int nodeId,
             Supplier<List<MemberConfig>> members,
             PeerSender sender,
             Consumer<IntUnaryOperator> onPenalties,
+            List<ReportPart> parts,
             long electionTimeoutNs,
             long nowNs) {
         this.nodeId = nodeId;
         this.members = members;
         this.sender = sender;
         this.onPenalties = onPenalties;
+        this.parts = List.copyOf(parts);
         this.intervalNs = Math.max(MIN_INTERVAL_NS, electionTimeoutNs / SILENT_INTERVALS);
         this.runningTime = new PauseAwareClock(nowNs, intervalNs);
     }
 
-    /** Records any message from a node, because a congested link may carry appends but drop reports. */
+    /**
+     * Records any message from a node, because a congested link may carry appends but drop reports.
+     *
+     * @param isData whether the message has arrived on the stream that carries the appends
+     */
     @HotPath
-    public void onContact(int sourceNodeId) {
+    public void onContact(int sourceNodeId, boolean isData) {
         Peer peer = peers.get(sourceNodeId);
         if (peer != null) {
             peer.hasMadeContact = true;
             peer.silentSinceNs = runningNs;
+            peer.intervalsWithoutData = isData ? 0 : peer.intervalsWithoutData;
         }
     }
 
     /** Stores a validated {@code LinkReport} frame. */
-    public void onReport(DirectBuffer frame, int offset) {
+    public void onReport(DirectBuffer frame, int offset, long nowNs) {
         Peer peer = peers.get(
                 decoder.wrapAndApplyHeader(frame, offset, headerDecoder).sourceNodeId());
         if (peer == null) {
             return;
         }
-        onContact(peer.nodeId);
+        onContact(peer.nodeId, true);
+        for (int i = 0; i < parts.size(); i++) {
+            parts.get(i).read(decoder, nowNs);
+        }
         peer.reported.clear();
         for (LinkReportDecoder.PeersDecoder entry : decoder.peers()) {
             IntHashSet nodes = entry.isHeard() == BooleanType.TRUE ? peer.reported.heard : peer.reported.silent;
@@ -185,7 +210,7 @@ public final class LinkMonitor implements PeriodicTask {
         if (isAnySilent || !silentNodes.isEmpty() || !evidence.isEmpty() || !avoidedUntilNs.isEmpty()) {
             updateLinks();
         }
-        return sendReports();
+        return sendReports(nowNs);
     }
 
     private void updatePeers() {
@@ -198,11 +223,13 @@ public final class LinkMonitor implements PeriodicTask {
         for (int id : others) {
             peers.putIfAbsent(id, new Peer(id, runningNs));
         }
+        parts.forEach(part -> part.onPeersChanged(others));
     }
 
-    /** Finds the silent peers, and returns whether this node or any peer has found one. */
+    /** Finds the silent and the blocked peers, and returns whether this node or any peer has found one. */
     private boolean classifyPeers() {
         local.clear();
+        blocked.clear();
         boolean isAnySilent = false;
         for (Peer peer : peers.values()) {
             if (runningNs - peer.silentSinceNs > SILENT_INTERVALS * intervalNs) {
@@ -210,14 +237,19 @@ public final class LinkMonitor implements PeriodicTask {
                 peer.reported.clear();
             } else if (peer.hasMadeContact) {
                 local.heard.add(peer.nodeId);
+                if (++peer.intervalsWithoutData > BLOCKED_INTERVALS) {
+                    blocked.add(peer.nodeId);
+                    peer.reported.clear();
+                }
             }
             isAnySilent |= !peer.reported.silent.isEmpty() || !peer.reported.confirmedLinks.isEmpty();
         }
-        return isAnySilent || !local.silent.isEmpty();
+        return isAnySilent || !local.silent.isEmpty() || !blocked.isEmpty();
     }
 
     private void updateLinks() {
         silentNodes = Set.copyOf(local.silent);
+        blockedSenders = Set.copyOf(blocked);
         confirmedLinks = confirm(suspectedLinks());
         Set<Link> broken = new HashSet<>(confirmedLinks);
         peers.values().forEach(peer -> broken.addAll(peer.reported.confirmedLinks));
@@ -245,7 +277,7 @@ public final class LinkMonitor implements PeriodicTask {
     private void publishPenalties() {
         Int2IntCounterMap penalties = new Int2IntCounterMap(0);
         for (Link link : avoidedUntilNs.keySet()) {
-            int penalty = brokenLinks.contains(link) ? BROKEN_LINK_PENALTY : 1;
+            int penalty = brokenLinks.contains(link) ? LeaderPlacement.BROKEN_LINK_PENALTY : 1;
             penalties.addAndGet(link.first(), penalty);
             penalties.addAndGet(link.second(), penalty);
         }
@@ -259,6 +291,7 @@ public final class LinkMonitor implements PeriodicTask {
         byNode.values().forEach(hearing -> heardByAny.addAll(hearing.heard));
 
         Set<Link> suspected = new HashSet<>();
+        blocked.forEachInt(source -> suspected.add(Link.between(source, nodeId)));
         byNode.forEach((receiver, hearing) -> {
             for (int source : hearing.silent) {
                 if (heardByAny.contains(source)) {
@@ -269,10 +302,12 @@ public final class LinkMonitor implements PeriodicTask {
         return suspected;
     }
 
-    private int sendReports() {
-        LinkReportEncoder.PeersEncoder entries = encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
-                .sourceNodeId(nodeId)
-                .peersCount(local.heard.size() + local.silent.size());
+    private int sendReports(long nowNs) {
+        encoder.wrapAndApplyHeader(buffer, 0, headerEncoder).sourceNodeId(nodeId);
+        for (int i = 0; i < parts.size(); i++) {
+            parts.get(i).write(encoder, nowNs);
+        }
+        LinkReportEncoder.PeersEncoder entries = encoder.peersCount(local.heard.size() + local.silent.size());
         for (Peer peer : peers.values()) {
             boolean isHeard = local.heard.contains(peer.nodeId);
             if (isHeard || local.silent.contains(peer.nodeId)) {
@@ -285,6 +320,7 @@ public final class LinkMonitor implements PeriodicTask {
                     .firstNodeId(confirmedLinks.get(i).first())
                     .secondNodeId(confirmedLinks.get(i).second());
         }
+        encoder.putPadding(PADDING, 0, reportCount++ % REPORTS_PER_PADDING == 0 ? PADDING.length : 0);
         int sent = 0;
         for (Peer peer : peers.values()) {
             sent += sender.send(peer.nodeId, buffer, 0, encoder.limit()) ? 1 : 0;
@@ -295,6 +331,11 @@ public final class LinkMonitor implements PeriodicTask {
     /** Returns the links between running nodes that carry nothing in at least one direction. Thread-safe. */
     public Set<Link> brokenLinks() {
         return brokenLinks;
+    }
+
+    /** Returns the nodes whose heartbeats arrive, but whose data has not for three seconds. Thread-safe. */
+    public Set<Integer> blockedSenders() {
+        return blockedSenders;
     }
 
     /** Returns the nodes from which this one has received nothing for about a second. Thread-safe. */

@@ -5,7 +5,11 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
+import io.grape.cluster.monitor.ClusterClock;
 import io.grape.cluster.monitor.LinkMonitor;
+import io.grape.cluster.monitor.PeerComparisons;
+import io.grape.cluster.monitor.SlowNodeDetector;
+import io.grape.cluster.monitor.WaitSampler;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.HealthReportEncoder;
@@ -118,7 +122,16 @@ class HealthMonitorTest {
                 List.of(probe, probe),
                 new DutyCycles(),
                 Set::of,
-                new LinkMonitor(nodeId, List::of, nowhere, _ -> {}, TimeUnit.SECONDS.toNanos(1), 0),
+                new PeerComparisons(
+                        new LinkMonitor(nodeId, List::of, nowhere, _ -> {}, List.of(), TimeUnit.SECONDS.toNanos(1), 0),
+                        new SlowNodeDetector(
+                                nodeId,
+                                new WaitSampler(List.of(), 0),
+                                SlowNodeDetector.Timing.DEFAULT,
+                                true,
+                                _ -> {},
+                                0),
+                        new ClusterClock(nodeId, () -> nowNs, () -> 1)),
                 _ -> false,
                 DiskSpaceMonitor.UNLIMITED,
                 NodeLimits.defaults());

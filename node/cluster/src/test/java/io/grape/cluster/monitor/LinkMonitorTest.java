@@ -35,12 +35,12 @@ class LinkMonitorTest {
             int from = member.nodeId();
             PeerSender sender = (to, frame, offset, _) -> {
                 if (to < monitors.size() && !isCut.test(from, to)) {
-                    monitors.get(to).onReport(frame, offset);
+                    monitors.get(to).onReport(frame, offset, nowNs);
                 }
                 return true;
             };
             monitors.add(new LinkMonitor(
-                    from, () -> members, sender, counts -> avoided.put(from, counts), 1_000 * MS, nowNs));
+                    from, () -> members, sender, counts -> avoided.put(from, counts), List.of(), 1_000 * MS, nowNs));
             run(80);
         }
         run(2_000);
@@ -101,7 +101,7 @@ class LinkMonitorTest {
     void endThatNoticesNothingLearnsOfTheBrokenLinkFromTheThirdNode() {
         isCut = (from, to) -> from + to == 2;
         for (int i = 0; i < 8; i++) {
-            monitors.getFirst().onContact(2);
+            monitors.getFirst().onContact(2, true);
             run(500);
         }
         assertThat(monitors.getFirst().brokenLinks()).containsExactly(new Link(0, 2));
@@ -111,10 +111,26 @@ class LinkMonitorTest {
     void raftTrafficMakesUpForLostReports() {
         isCut = (from, to) -> from == 2 && to == 0;
         for (int i = 0; i < 20; i++) {
-            monitors.getFirst().onContact(2);
+            monitors.getFirst().onContact(2, true);
             run(500);
         }
         assertThat(avoided).isEmpty();
+    }
+
+    @Test
+    void linkThatCarriesOnlyHeartbeatsIsBlocked() {
+        isCut = (from, _) -> from == 2;
+        for (int i = 0; i < 60; i++) {
+            monitors.get(0).onContact(2, false);
+            monitors.get(1).onContact(2, false);
+            run(100);
+        }
+        assertThat(monitors.getFirst().blockedSenders()).containsExactly(2);
+        assertThat(IntStream.range(0, NODES).map(avoided.get(2))).containsExactly(1_000, 1_000, 2_000);
+
+        isCut = (_, _) -> false;
+        run(1_000);
+        assertThat(monitors.getFirst().blockedSenders()).isEmpty();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.grape.node.assembly;
 
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.monitor.BalanceSettings;
+import io.grape.cluster.monitor.SlowNodeDetector;
 import io.grape.cluster.placement.JoinRequestHandler;
 import io.grape.cluster.placement.PlacementPolicy;
 import io.grape.raft.core.RaftLimits;
@@ -34,6 +35,7 @@ import java.util.List;
  * @param migrationGuards the safety rules of migrations; only simulations disable any
  * @param placement replica placement rules
  * @param balance rebalancing and consistency check settings
+ * @param slowNodes when a slow node gives up its leaderships, and when it may lead again
  */
 public record AssemblySettings(
         NodeIdentity identity,
@@ -50,7 +52,8 @@ public record AssemblySettings(
         MigrationLimits migrationLimits,
         MigrationGuards migrationGuards,
         PlacementPolicy placement,
-        BalanceSettings balance) {
+        BalanceSettings balance,
+        SlowNodeDetector.Timing slowNodes) {
     int nodeId() {
         return identity.nodeId();
     }

@@ -7,10 +7,14 @@ import io.grape.cluster.Proposer;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.ClusterUidProposer;
 import io.grape.cluster.metadata.MetadataMembershipReconciler;
+import io.grape.cluster.monitor.ClusterClock;
 import io.grape.cluster.monitor.LinkMonitor;
 import io.grape.cluster.monitor.MonitorComponents;
+import io.grape.cluster.monitor.PeerComparisons;
 import io.grape.cluster.monitor.ReplicaHealthMonitor;
 import io.grape.cluster.monitor.RequestLatency;
+import io.grape.cluster.monitor.SlowNodeDetector;
+import io.grape.cluster.monitor.WaitSampler;
 import io.grape.cluster.placement.JoinRequestHandler;
 import io.grape.cluster.placement.MetadataProposer;
 import io.grape.cluster.placement.NodeRegistrar;
@@ -52,6 +56,7 @@ import io.grape.store.query.QueryWorker;
 import io.grape.transport.NodeStreams;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -62,6 +67,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.IntHashSet;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.NanoClock;
@@ -113,7 +119,7 @@ public final class NodeAssembly {
      * @param isScanning tells the monitor thread whether those agents have more work
      * @param indexReports exchanges automatic indexes, on any thread
      * @param monitoring the digests and shard loads
-     * @param links detects broken links; {@code ingress} runs it
+     * @param comparisons detect broken links, slow nodes and wrong clocks; {@code ingress} runs them
      * @param isUndecided tests whether a group's replicas differ without a majority
      */
     public record Agents(
@@ -126,7 +132,7 @@ public final class NodeAssembly {
             BooleanSupplier isScanning,
             Agent indexReports,
             MonitorComponents monitoring,
-            LinkMonitor links,
+            PeerComparisons comparisons,
             IntPredicate isUndecided) {}
 
     private final LocalReplicas replicas;
@@ -224,14 +230,8 @@ public final class NodeAssembly {
         Agent queryAgents = connectPipelines(
                 ports,
                 new SettledStats(monitoring.monitor(), monitoring.monitor().rebalance()));
-        var links = new LinkMonitor(
-                settings.nodeId(),
-                nodes::members,
-                ports.peers(),
-                this::avoidBrokenLinks,
-                settings.timing().electionTimeoutNs(),
-                clock.nanoTime());
-        InboundAgent ingress = newIngress(ports, sessions, monitoring, links);
+        PeerComparisons comparisons = newComparisons(ports);
+        InboundAgent ingress = newIngress(ports, sessions, monitoring, comparisons);
         var health = new ReplicaHealthMonitor(groups, HostedGroup::digests, ports.peers(), this::resign, clock);
         ingress.setHealthReportHandler(health::onReport);
         var indexReports = new AutomaticIndexAgent(groups, ports.peers(), clock);
@@ -246,10 +246,12 @@ public final class NodeAssembly {
                 monitoring.monitor().peers()::suspected,
                 clock);
         var uid = new ClusterUidProposer(groups.metadata(), replicas.cluster(), ports.candidateUid(), local, clock);
-        var expiry =
-                new ExpiryAgent(groups::dataGroups, clock, ports.resources().wallClock());
+        var expiry = new ExpiryAgent(groups::dataGroups, clock, comparisons.clock()::reachedMs);
         var reaper = new DroppedCollectionReaper(
-                groups, settings.limits(), metadataProposer(ports.peers()), ports.resources());
+                groups,
+                settings.limits(),
+                metadataProposer(ports.peers()),
+                ports.resources().withWallClock(comparisons.clock()::reachedMs));
         return new Agents(
                 sessions,
                 ingress,
@@ -260,12 +262,38 @@ public final class NodeAssembly {
                 () -> monitoring.agent().isScanning() || expiry.isBusy(),
                 indexReports,
                 monitoring,
-                links,
+                comparisons,
                 health::isUndecided);
     }
 
+    private PeerComparisons newComparisons(Ports ports) {
+        List<WaitSampler.SyncProgress> syncs = pipelines.stream()
+                .map(pipeline -> new WaitSampler.SyncProgress(
+                        pipeline.journal()::writtenPosition,
+                        ports.durablePosition().apply(pipeline.id())))
+                .toList();
+        var slowNodes = new SlowNodeDetector(
+                settings.nodeId(),
+                new WaitSampler(syncs, clock.nanoTime()),
+                settings.slowNodes(),
+                groups.metadata().status().lastIndex() == 0,
+                this::avoidSlowNodes,
+                clock.nanoTime());
+        var clusterClock =
+                new ClusterClock(settings.nodeId(), clock, ports.resources().wallClock());
+        var links = new LinkMonitor(
+                settings.nodeId(),
+                nodes::members,
+                ports.peers(),
+                this::avoidBrokenLinks,
+                List.of(slowNodes, clusterClock),
+                settings.timing().electionTimeoutNs(),
+                clock.nanoTime());
+        return new PeerComparisons(links, slowNodes, clusterClock);
+    }
+
     private InboundAgent newIngress(
-            Ports ports, SessionManager sessions, MonitorComponents monitoring, LinkMonitor links) {
+            Ports ports, SessionManager sessions, MonitorComponents monitoring, PeerComparisons comparisons) {
         var admin = new PlacementRequestHandler(
                 groups.metadata(),
                 replicas.get(HostedGroups.METADATA).raft(),
@@ -286,9 +314,10 @@ public final class NodeAssembly {
                 settings.limits().inFlightBytes(),
                 settings.clientExpiryMs(),
                 ports.admission(),
-                ports.resources());
+                ports.resources(),
+                comparisons.clock()::timestampMs);
         return new Ingress(ports.streams(), rings, sessions, newReplies(), groups, context)
-                .createAgent(monitoring.monitor(), links, admin, settings.migrationLimits(), ports.peers());
+                .createAgent(monitoring.monitor(), comparisons, admin, settings.migrationLimits(), ports.peers());
     }
 
     /** Creates a worker that executes the reads in {@link #queries}, and adds the supplied problems to status replies. */
@@ -312,6 +341,14 @@ public final class NodeAssembly {
     private void avoidBrokenLinks(IntUnaryOperator penaltyByNode) {
         for (Pipeline pipeline : pipelines) {
             pipeline.execute(() -> pipeline.consensus().placement().setLinkPenalties(penaltyByNode));
+        }
+    }
+
+    private void avoidSlowNodes(Set<Integer> slowNodes) {
+        var ids = new IntHashSet();
+        ids.addAll(slowNodes);
+        for (Pipeline pipeline : pipelines) {
+            pipeline.execute(() -> pipeline.consensus().placement().setSlowNodes(ids::contains));
         }
     }
 

@@ -6,6 +6,7 @@ import io.grape.cluster.monitor.ClusterMonitor;
 import io.grape.cluster.monitor.LinkMonitor;
 import io.grape.cluster.monitor.PeerHealthMonitor;
 import io.grape.codecs.FrameValidator;
+import io.grape.codecs.sbe.AppendEntriesDecoder;
 import io.grape.codecs.sbe.AutomaticIndexReportDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.HealthReportDecoder;
@@ -138,8 +139,8 @@ public final class InboundAgent implements Agent {
             }
             return true;
         }
-        links.onContact(peers.onFrame(message, offset, nowNs));
         int templateId = header.wrap(message, offset).templateId();
+        links.onContact(peers.onFrame(message, offset, nowNs), templateId == AppendEntriesDecoder.TEMPLATE_ID);
         boolean accepted = switch (templateId) {
             case PlacementCommandDecoder.TEMPLATE_ID,
                     RegisterNodeDecoder.TEMPLATE_ID,
@@ -162,7 +163,7 @@ public final class InboundAgent implements Agent {
                 yield true;
             }
             case LinkReportDecoder.TEMPLATE_ID -> {
-                links.onReport(message, offset);
+                links.onReport(message, offset, nowNs);
                 yield true;
             }
             case ShardLoadsDecoder.TEMPLATE_ID -> {

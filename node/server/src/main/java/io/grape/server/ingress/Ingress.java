@@ -7,7 +7,7 @@ import io.grape.cluster.metadata.CatalogPropagator;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.migration.MigrationDriver;
 import io.grape.cluster.monitor.ClusterMonitor;
-import io.grape.cluster.monitor.LinkMonitor;
+import io.grape.cluster.monitor.PeerComparisons;
 import io.grape.cluster.rebalance.RebalanceController;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.InboundRouter;
@@ -48,14 +48,14 @@ public record Ingress(
      * Creates the agent with its periodic tasks: replicated clocks and limits, catalog propagation and shard migration.
      *
      * @param monitors the health of peers and the load of shards
-     * @param links detects broken links between nodes
+     * @param comparisons exchange reports with the peers
      * @param admin handles replica placement requests
      * @param limits shard migration limits
      * @param network sends messages to peers
      */
     public InboundAgent createAgent(
             ClusterMonitor monitors,
-            LinkMonitor links,
+            PeerComparisons comparisons,
             AdminRequests admin,
             MigrationLimits limits,
             PeerSender network) {
@@ -64,7 +64,8 @@ public record Ingress(
         long originNs = context.resources().clock().nanoTime();
         ClusterState cluster = context.cluster();
         tasks.add(monitors.peers()::doWork);
-        tasks.add(links);
+        tasks.add(comparisons.slowNodes());
+        tasks.add(comparisons.links());
         tasks.add(new RoundRobinTasks(new PerReplica<HostedGroup, PeriodicTask>(
                 groups::all,
                 group -> newGroupTask(group, proposals, originNs, monitors.consistencyCheckIntervalNs()))));
@@ -83,7 +84,15 @@ public record Ingress(
         var adminHandlers = new RequestDispatcher.AdminHandlers(migrations::request, rebalance, admin);
         RequestDispatcher dispatcher = new RequestDispatcher(sessions, replies, rings, groups, context, adminHandlers);
         return new InboundAgent(
-                transport, rings, dispatcher, sessions, tasks, monitors, links, migrations::onPeerFrame, context);
+                transport,
+                rings,
+                dispatcher,
+                sessions,
+                tasks,
+                monitors,
+                comparisons.links(),
+                migrations::onPeerFrame,
+                context);
     }
 
     private PeriodicTask newGroupTask(HostedGroup group, Proposer proposals, long originNs, long checkIntervalNs) {

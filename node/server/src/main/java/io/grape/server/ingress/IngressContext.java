@@ -4,6 +4,7 @@ import io.grape.cluster.metadata.ClusterState;
 import io.grape.store.capacity.NodeResources;
 import io.grape.store.config.NodeLimits;
 import java.util.concurrent.Executor;
+import org.agrona.concurrent.EpochClock;
 
 /**
  * Limits and services used to handle requests.
@@ -14,6 +15,7 @@ import java.util.concurrent.Executor;
  * @param clientExpiryMs idle time after which a client's deduplication state expires
  * @param admission validates the operations of updates, and scans for their points
  * @param resources the clocks, the free space, and the pressure that slows those scans
+ * @param dropClock the time at which a retention period starts, or 0 while that is unknown
  */
 public record IngressContext(
         ClusterState cluster,
@@ -21,4 +23,5 @@ public record IngressContext(
         long maxInFlightBytes,
         int clientExpiryMs,
         Executor admission,
-        NodeResources resources) {}
+        NodeResources resources,
+        EpochClock dropClock) {}

@@ -107,7 +107,7 @@ final class RequestDispatcher {
                 context.limits(),
                 context.maxInFlightBytes(),
                 Runtime.getRuntime().maxMemory(),
-                context.resources());
+                context.resources().withWallClock(context.dropClock()));
         this.writes =
                 new WriteAdmission(groups, limits, features, replies::principal, (_, group) -> checkAccess(group));
         var scans = new ScanQueue(

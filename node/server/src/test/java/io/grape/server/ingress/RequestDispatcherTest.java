@@ -113,7 +113,8 @@ class RequestDispatcherTest {
                     1 << 20,
                     600_000,
                     Runnable::run,
-                    NodeResources.unlimited(() -> 0, () -> 0)),
+                    NodeResources.unlimited(() -> 0, () -> 0),
+                    () -> 1),
             NO_ADMIN);
 
     /** A transport with one client that accepts every message. */

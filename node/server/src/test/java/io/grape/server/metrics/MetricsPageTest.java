@@ -2,6 +2,9 @@ package io.grape.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.cluster.monitor.ClusterClock;
+import io.grape.cluster.monitor.SlowNodeDetector;
+import io.grape.cluster.monitor.WaitSampler;
 import io.grape.query.trace.RequestTracer;
 import io.grape.raft.pipeline.ReadySlots;
 import io.grape.server.metrics.MetricRegistrar.MetricDescriptor;
@@ -55,6 +58,9 @@ public class MetricsPageTest {
         new StoreMetrics(List::of, new NodeBudget(1 << 20)).register(registrar);
         new IntegrityMetrics(List::of, List::of, () -> 0, () -> 0).register(registrar);
         new CheckpointMetrics(List::of).register(registrar);
+        var slowNodes = new SlowNodeDetector(
+                1, new WaitSampler(List.of(), 0), SlowNodeDetector.Timing.DEFAULT, true, _ -> {}, 0);
+        new PeerMetrics(slowNodes, new ClusterClock(1, () -> 0, () -> 0), List::of).register(registrar);
         new HealthMetrics(() -> Health.GREEN).register(registrar);
         new ShardMetrics(new ShardView() {
                     @Override

@@ -230,17 +230,27 @@ public final class WriteAdmission {
         return write.group().state().handlers().validate(write.request(), limits.node());
     }
 
-    /** Apply has neither a clock nor a configuration, so an entry that drops a collection carries the leader's. */
+    /** Apply has neither a clock nor a configuration, so an entry that drops a collection carries both from the leader. */
     private ErrorCode setRetention(ProposedWrite write) {
+        if (write.operation() != Operation.DROP_COLLECTION && write.operation() != Operation.PUBLISH_COLLECTION) {
+            return ErrorCode.OK;
+        }
+        long nowMs = limits.resources().wallClock().time();
+        if (nowMs == 0) {
+            return write.request()
+                    .reject(
+                            ErrorCode.BACK_PRESSURE,
+                            "the leader has yet to hear the time from a majority of the nodes; try again");
+        }
         if (write.operation() == Operation.DROP_COLLECTION) {
             new DropCollectionEncoder()
                     .wrap(write.request().detach(), MessageHeaderEncoder.ENCODED_LENGTH)
-                    .droppedAtMs(limits.resources().wallClock().time())
+                    .droppedAtMs(nowMs)
                     .retentionMs(limits.node().dropRetentionMs());
-        } else if (write.operation() == Operation.PUBLISH_COLLECTION) {
+        } else {
             new PublishCollectionEncoder()
                     .wrap(write.request().detach(), MessageHeaderEncoder.ENCODED_LENGTH)
-                    .droppedAtMs(limits.resources().wallClock().time())
+                    .droppedAtMs(nowMs)
                     .retentionMs(limits.node().dropRetentionMs());
         }
         return ErrorCode.OK;

@@ -1,0 +1,212 @@
+package io.grape.cluster.monitor;
+
+import io.grape.codecs.sbe.LinkReportDecoder;
+import io.grape.codecs.sbe.LinkReportEncoder;
+import io.grape.shards.health.Problem;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Tells the time by the wall clocks of a majority of the nodes, so that no single clock can delete data early.
+ *
+ * <p>A deletion needs a time that is certainly not in the future: {@link #reachedMs}. The start of a retention period
+ * needs one that is certainly not in the past: {@link #timestampMs}. These are the two ends of the interval in Marzullo,
+ * "Maintaining the Time in a Distributed System" (1984), chapter 3.
+ *
+ * <p>A node without peers takes its monotonic clock as the second opinion. That clock starts at the wall time, and follows
+ * it no faster than a drift can explain.
+ *
+ * <p>Times are in milliseconds since the epoch. Thread-safe, except for the methods of {@link ReportPart}.
+ */
+public final class ClusterClock implements ReportPart {
+    /** Returned while too few peers have reported their clocks. */
+    public static final long UNKNOWN = 0;
+
+    /** Clocks that differ by more than this are reported. */
+    private static final long MAX_OFFSET_MS = TimeUnit.SECONDS.toMillis(5);
+
+    /** A timestamp is the local time unless the majority differs by more than the delay of a report explains. */
+    private static final long TIMESTAMP_TOLERANCE_MS = 250;
+
+    private static final long READING_EXPIRY_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Twice the largest frequency error that NTP corrects: one millisecond per second. */
+    private static final long DRIFT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final int nodeId;
+    private final NanoClock clock;
+    private final EpochClock wallClock;
+    private volatile List<PeerClock> peers = List.of();
+    private volatile boolean isStarted;
+
+    /** Added to the monotonic time to give the wall time that this node expects. */
+    private volatile long expectedOriginMs;
+
+    private long lastDriftNs;
+
+    /** The fields can be read independently, provided that {@code isCurrent} comes first. */
+    private static final class PeerClock {
+        final int nodeId;
+        volatile long readingMs = UNKNOWN;
+        /** Refers to the monotonic clock, so that a jump of the local wall clock does not appear in a peer's. */
+        volatile long originMs;
+
+        volatile long receivedNs;
+
+        PeerClock(int nodeId) {
+            this.nodeId = nodeId;
+        }
+
+        boolean isCurrent(long nowNs) {
+            return nowNs - receivedNs < READING_EXPIRY_NS && readingMs != UNKNOWN;
+        }
+    }
+
+    /** Creates the clock of a node, which has no time until it learns its peers. */
+    public ClusterClock(int nodeId, NanoClock clock, EpochClock wallClock) {
+        this.nodeId = nodeId;
+        this.clock = clock;
+        this.wallClock = wallClock;
+    }
+
+    @Override
+    public void onPeersChanged(List<Integer> peerIds) {
+        peers = peerIds.stream()
+                .map(id -> peers.stream()
+                        .filter(peer -> peer.nodeId == id)
+                        .findAny()
+                        .orElseGet(() -> new PeerClock(id)))
+                .toList();
+    }
+
+    @Override
+    public void write(LinkReportEncoder report, long nowNs) {
+        long wallMs = wallClock.time();
+        report.wallClockMs(wallMs);
+        long originMs = wallMs - monotonicMs();
+        if (!isStarted || !peers.isEmpty()) {
+            expectedOriginMs = originMs;
+            lastDriftNs = nowNs;
+            isStarted = true;
+        } else if (nowNs - lastDriftNs >= DRIFT_INTERVAL_NS) {
+            long previousMs = expectedOriginMs;
+            expectedOriginMs = Math.clamp(originMs, previousMs - 1, previousMs + 1);
+            lastDriftNs = nowNs;
+        }
+    }
+
+    @Override
+    public void read(LinkReportDecoder report, long nowNs) {
+        // A peer of release 0.4.0 deletes by its own clock anyway, so waiting for its upgrade would protect nothing.
+        boolean hasClock = report.wallClockMs() != LinkReportDecoder.wallClockMsNullValue();
+        long readingMs = hasClock ? report.wallClockMs() : wallClock.time();
+        for (int i = 0; i < peers.size(); i++) {
+            PeerClock peer = peers.get(i);
+            if (peer.nodeId == report.sourceNodeId()) {
+                peer.originMs = readingMs - monotonicMs();
+                peer.readingMs = readingMs;
+                peer.receivedNs = nowNs;
+            }
+        }
+    }
+
+    /** Returns the latest time that the clocks of a majority have shown, or {@link #UNKNOWN}. */
+    public long reachedMs() {
+        int majority = majority();
+        long[] times = sortedTimes(peer -> peer.readingMs);
+        return times.length < majority ? UNKNOWN : times[times.length - majority];
+    }
+
+    /** Returns the earliest time that the clocks of a majority have not passed, or {@link #UNKNOWN}. */
+    public long timestampMs() {
+        int majority = majority();
+        long[] times = sortedTimes(this::estimateMs);
+        if (times.length < majority) {
+            return UNKNOWN;
+        }
+        long wallMs = wallClock.time();
+        return Math.abs(times[majority - 1] - wallMs) <= TIMESTAMP_TOLERANCE_MS ? wallMs : times[majority - 1];
+    }
+
+    /** At least two clocks must agree, also on a node without peers. */
+    private int majority() {
+        return Math.max(2, (peers.size() + 1) / 2 + 1);
+    }
+
+    private long[] sortedTimes(ToLongFunction<PeerClock> timeOf) {
+        List<PeerClock> current = peers;
+        long nowNs = clock.nanoTime();
+        long[] times = new long[current.size() + 2];
+        int count = 0;
+        times[count++] = wallClock.time();
+        if (isStarted && current.isEmpty()) {
+            times[count++] = expectedOriginMs + monotonicMs();
+        }
+        for (PeerClock peer : current) {
+            if (peer.isCurrent(nowNs)) {
+                times[count++] = timeOf.applyAsLong(peer);
+            }
+        }
+        Arrays.sort(times, 0, count);
+        return Arrays.copyOf(times, count);
+    }
+
+    private long estimateMs(PeerClock peer) {
+        return peer.originMs + monotonicMs();
+    }
+
+    private long monotonicMs() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+    }
+
+    /**
+     * Returns how far each peer's wall clock is ahead of the local one, by node id. A node without peers lists itself, with
+     * the time that it expected.
+     */
+    public Map<Integer, Long> offsetsMs() {
+        List<PeerClock> current = peers;
+        Map<Integer, Long> offsets = new TreeMap<>();
+        if (isStarted && current.isEmpty()) {
+            offsets.put(nodeId, expectedOriginMs + monotonicMs() - wallClock.time());
+        }
+        for (PeerClock peer : current) {
+            if (peer.isCurrent(clock.nanoTime())) {
+                offsets.put(peer.nodeId, estimateMs(peer) - wallClock.time());
+            }
+        }
+        return offsets;
+    }
+
+    /** Returns a problem if the local wall clock differs from most of the others. */
+    public List<Problem> problems() {
+        Map<Integer, Long> offsets = offsetsMs();
+        int compared = offsets.size();
+        offsets.values().removeIf(offsetMs -> Math.abs(offsetMs) <= MAX_OFFSET_MS);
+        if (2 * offsets.size() <= compared) {
+            return List.of();
+        }
+        long offsetMs = offsets.values().iterator().next();
+        String distance = Duration.ofSeconds(Math.round(Math.abs(offsetMs) / 1000.0))
+                .toString()
+                .substring("PT".length())
+                .toLowerCase(Locale.ROOT);
+        String evidence = offsets.containsKey(nodeId)
+                ? "has jumped " + distance + (offsetMs < 0 ? " forward" : " back")
+                        + ", so data expires by the earlier of the two times; correct the clock, or restart the node if"
+                        + " the new time is right"
+                : "is " + distance + (offsetMs < 0 ? " ahead of" : " behind") + " that of the nodes " + offsets.keySet()
+                        + "; synchronize the clocks, for example with NTP";
+        String message = "the clock of node " + nodeId + " " + evidence;
+        // Collections stay green, because their requests are unaffected and clients wait for that status.
+        return List.of(Problem.of(Problem.Kind.CLOCK_OFFSET, nodeId, Problem.ALL, false, message)
+                .in(Problem.NO_COLLECTION));
+    }
+}
