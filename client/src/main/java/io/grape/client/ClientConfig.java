@@ -300,7 +300,7 @@ public record ClientConfig(
 
         /**
          * Sets how long to wait for a response before resending a request. The wait doubles with each attempt, up to
-         * eight times this value.
+         * eight times this value, and each full MiB of the request adds this value once more.
          *
          * @param value a positive duration; the default is 1 second
          * @return this builder

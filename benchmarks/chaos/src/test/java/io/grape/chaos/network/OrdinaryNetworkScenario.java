@@ -81,14 +81,14 @@ class OrdinaryNetworkScenario {
             switch (selected) {
                 case LARGE_BATCHES, LARGE_BATCHES_WITH_DEFECT -> sendLargeBatches(cluster);
                 case SMALL_MTU -> {
-                    cluster.network().filter(NODES, NODES, FilterRule.PATH_MTU_1280);
+                    limitMtu(cluster);
                     try (var load = new RestLoad(cluster, NODES)) {
                         load.requireSuccess("MTU 1280", 400);
                     }
                     NODES.forEach(node -> RestLoad.awaitHealth(cluster, node, "green"));
                 }
                 case SMALL_MTU_WITH_LONG_DATAGRAMS -> {
-                    cluster.network().filter(NODES, NODES, FilterRule.PATH_MTU_1280);
+                    limitMtu(cluster);
                     NODES.forEach(node -> RestLoad.awaitHealth(cluster, node, "aeron.mtu.length"));
                 }
                 case LEADER_BEHIND_BLACK_HOLE -> {
@@ -101,6 +101,12 @@ class OrdinaryNetworkScenario {
                     RestLoad.awaitHealth(cluster, others.getFirst(), "yellow", "heartbeats of node " + leader);
                 }
             }
+        }
+    }
+
+    private static void limitMtu(FaultyCluster cluster) throws IOException {
+        for (int node : NODES) {
+            cluster.network().limitMtu(node, 1_280);
         }
     }
 
@@ -130,6 +136,9 @@ class OrdinaryNetworkScenario {
             }
             load.requireSuccess("beside large batches", 1);
         }
-        System.out.printf("sent %d MB to the nodes%n", cluster.network().bytesSentToNodes() / 1_000_000);
+        long sentMb = cluster.network().bytesSentToNodes() / 1_000_000;
+        System.out.printf("sent %d MB to the nodes%n", sentMb);
+        // Twelve batches reach a gateway and two followers, and eight of them a leader elsewhere: 264 MB.
+        assertThat(sentMb).isLessThan(450);
     }
 }

@@ -13,8 +13,6 @@ public enum FilterRule {
      * make no progress.
      */
     DROP_LARGE("meta length > 600 drop"),
-    /** Drops datagrams that do not fit in 1,280 bytes with an IPv6 header, as a tunnel does that discards fragments. */
-    PATH_MTU_1280("meta length > 1260 drop"),
     /** Responds with ICMP port-unreachable, as if the process had exited. */
     REJECT_PORT_UNREACHABLE("reject with icmp type port-unreachable"),
     /** Responds with ICMP host-prohibited, which fails the sender's next call on that socket. */

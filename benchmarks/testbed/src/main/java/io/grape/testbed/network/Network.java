@@ -141,6 +141,17 @@ public final class Network implements Hosts, Closeable {
                 "tc qdisc delete dev " + name(node) + " root");
     }
 
+    /** Lowers a node's MTU until {@link #heal}, and drops the fragments that it receives, as many tunnels do. */
+    public void limitMtu(int node, int mtuBytes) throws IOException {
+        injectFault(node, "ip link set eth0 mtu " + mtuBytes, "ip link set eth0 mtu 1500");
+        // The input hook would see only reassembled datagrams.
+        injectFault(
+                node,
+                "nft add table ip mtu ; add chain ip mtu early { type filter hook prerouting priority 0 ; } ;"
+                        + " add rule ip mtu early ip frag-off & 0x3fff != 0 drop",
+                "nft delete table ip mtu");
+    }
+
     /** Returns the total number of bytes sent to all nodes. */
     public long bytesSentToNodes() throws IOException {
         return Files.readAllLines(Path.of("/proc/self/net/dev")).stream()

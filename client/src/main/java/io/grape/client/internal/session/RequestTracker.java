@@ -23,6 +23,7 @@ final class RequestTracker implements SessionPool.Listener {
     private static final long PROBE_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long REROUTE_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int MAX_BACK_OFF_DOUBLINGS = 3;
+    private static final int BYTES_PER_TIMEOUT = 1 << 20;
 
     /** A read moves to another replica if its node has answered neither the read nor the probes for this long. */
     private static final long MAX_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -279,7 +280,9 @@ final class RequestTracker implements SessionPool.Listener {
         slot.session = session;
         slot.attemptSessionId = sessionId;
         slot.sentNs = nowNs;
-        slot.nextSendNs = nowNs + (config.attemptTimeoutNs() << Math.min(slot.attempts, MAX_BACK_OFF_DOUBLINGS));
+        // Over a slow link, a large write takes seconds to replicate, and every resend would be replicated too.
+        long timeouts = (1L << Math.min(slot.attempts, MAX_BACK_OFF_DOUBLINGS)) + slot.length / BYTES_PER_TIMEOUT;
+        slot.nextSendNs = nowNs + timeouts * config.attemptTimeoutNs();
         if (slot.attempts++ > 0) {
             resends.getAndIncrement();
         }
