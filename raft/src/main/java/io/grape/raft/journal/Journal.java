@@ -350,9 +350,9 @@ public final class Journal implements AutoCloseable {
         return writer.syncedPosition();
     }
 
-    /** Returns whether the journal has moved to a new segment since the last sync. Thread-safe. */
-    boolean hasUnsyncedSegment() {
-        return segments.sequenceOf(writer.syncedPosition()) < segments.sequenceOf(writer.writtenPosition() - 1);
+    /** Returns whether recycling waits for a sync. Thread-safe. */
+    boolean needsSync() {
+        return writer.needsSync();
     }
 
     /**

@@ -80,6 +80,8 @@ public final class JournalErasure {
                     yield Step.ERASE;
                 }
                 compactLogs();
+                // Recycling waits for a sync, which the policy NONE would leave until the next segment.
+                writer.requestSync();
                 yield current;
             }
             case ERASE -> pool.isErased() ? Step.DONE : current;

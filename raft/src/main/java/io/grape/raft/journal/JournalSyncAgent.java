@@ -72,7 +72,7 @@ public final class JournalSyncAgent implements Agent {
                 work++;
             } else if (policy == SyncPolicy.ASYNC) {
                 work += syncIfDue();
-            } else if (policy == SyncPolicy.NONE && journal.hasUnsyncedSegment()) {
+            } else if (policy == SyncPolicy.NONE && journal.needsSync()) {
                 // A segment can be recycled only after the data that follows it is on disk.
                 sync();
                 work++;

@@ -59,6 +59,7 @@ final class JournalWriter {
     private long lastFrameEnd;
 
     private volatile long writtenPosition;
+    private volatile long requestedSyncPosition;
     private volatile long syncedPosition;
 
     JournalWriter(JournalConfig config, SegmentTable segments, IoFailureLatch failureLatch) {
@@ -297,6 +298,17 @@ final class JournalWriter {
     /** Returns the position before which all data is as durable as the sync policy requires. */
     long durablePosition() {
         return config.syncPolicy() == SyncPolicy.FORCE ? syncedPosition : writtenPosition;
+    }
+
+    /** Asks for a sync of what has been written, whatever the policy. */
+    void requestSync() {
+        requestedSyncPosition = writtenPosition;
+    }
+
+    /** Returns whether the journal has moved to a new segment since the last sync, or one was requested. Thread-safe. */
+    boolean needsSync() {
+        return syncedPosition < requestedSyncPosition
+                || segments.sequenceOf(syncedPosition) < segments.sequenceOf(writtenPosition - 1);
     }
 
     /** Makes all preceding writes durable. Called on the sync thread. */
