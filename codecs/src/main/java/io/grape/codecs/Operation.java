@@ -143,12 +143,12 @@ public enum Operation {
             Role.READ,
             Routing.ANY_GROUP,
             Merge.NONE),
-    /** Records that a backup has succeeded. It needs only the role that the backup itself needs. */
+    /** Records that a backup has succeeded. That silences an alert, so it needs more than the backup itself does. */
     RECORD_BACKUP(
             RecordBackupDecoder.TEMPLATE_ID,
             WriteReplyDecoder.TEMPLATE_ID,
             Kind.INLINE,
-            Role.READ,
+            Role.ADMIN,
             Routing.METADATA,
             Merge.NONE),
     /** Writes points in their stored form, for a restore. The client addresses each part to its group. */

@@ -20,8 +20,14 @@ public record Principal(String name, Role role, List<String> collections) {
     /** Stands for a caller without a valid key or an open session. No key can have its name. */
     public static final Principal UNKNOWN = new Principal("(unknown)", Role.READ, List.of());
 
+    /** Starts the name under which a restore loads a collection. */
+    public static final String STAGING_PREFIX = "_restoring-";
+
     /** With a collection's name appended, names the copy that a scoped key loads to recover it. */
-    public static final String SCOPED_STAGING_PREFIX = "_restoring-@";
+    public static final String SCOPED_STAGING_PREFIX = STAGING_PREFIX + "@";
+
+    /** A cluster often serves one application, so a scope's storage counts towards its share at 1 / this. */
+    public static final int STORAGE_SHARE_DIVISOR = 8;
 
     /** Copies the scope. */
     public Principal {
@@ -41,11 +47,27 @@ public record Principal(String name, Role role, List<String> collections) {
 
     /**
      * Returns whether the scope includes a name. An administrator of a collection also has its temporary name,
-     * without which a recovery would have to delete the collection before loading the new one.
+     * without which a recovery would have to delete the collection before loading the new one. No pattern, not even
+     * {@code _*}, includes the temporary names of other collections.
      */
     @HotPath
     public boolean mayAccess(String collection) {
-        return matches("", collection) || (role == Role.ADMIN && matches(SCOPED_STAGING_PREFIX, collection));
+        if (isScoped() && collection.startsWith(STAGING_PREFIX)) {
+            return role == Role.ADMIN && matches(SCOPED_STAGING_PREFIX, collection);
+        }
+        return matches("", collection);
+    }
+
+    /**
+     * Returns whether the scope would hold too much of something that all callers share. It may hold as much as stays free,
+     * or else one unit. One scope thus gets half, and several leave room for the next without knowing how many there are; see
+     * Choudhury and Hahne, "Dynamic queue length thresholds for shared-memory packet switches" (1998).
+     *
+     * @param held the units that the scope would hold
+     * @param free the units that nobody would hold
+     */
+    public boolean exceedsShare(long held, long free) {
+        return isScoped() && (free < 0 || held > free + 1);
     }
 
     @HotPath

@@ -16,6 +16,16 @@ public record PurgeRequest(long requestId, int collectionId, Map<Integer, Long> 
     /** No live collection has the name. */
     public static final int NO_COLLECTION = 0;
 
+    /** Returns the last request of a purge, which tells each node's audit log that all nodes are done. */
+    public PurgeRequest confirmation() {
+        return new PurgeRequest(requestId, collectionId, Map.of(), name);
+    }
+
+    /** Returns whether this is a {@link #confirmation}. */
+    public boolean isConfirmation() {
+        return indexByGroup.isEmpty();
+    }
+
     /** Decodes a request. */
     public static PurgeRequest of(RequestView request) {
         PurgeCollectionDecoder message = request.decode(new PurgeCollectionDecoder());

@@ -35,4 +35,13 @@ class PrincipalTest {
                 .map(Principal::isScoped)
                 .containsExactly(true, true, false);
     }
+
+    @Test
+    void patternDoesNotIncludeTheTemporaryNamesOfOthers() {
+        Principal system = new Principal("system", Role.ADMIN, List.of("_*"));
+        assertThat(List.of("_jobs", "_restoring-@_jobs")).allMatch(system::mayAccess);
+        assertThat(List.of("_restoring-@films", "_restoring-0123456789abcdef"))
+                .noneMatch(system::mayAccess)
+                .allMatch(Principal.ANONYMOUS::mayAccess);
+    }
 }

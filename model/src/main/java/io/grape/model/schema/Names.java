@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** The valid names of collections, aliases and vectors. Like the {@link SchemaInvariants}, they change only with a feature version. */
 public final class Names {
     /** Starts the name under which a restore loads a collection. */
-    public static final String STAGING_PREFIX = "_restoring-";
+    public static final String STAGING_PREFIX = Principal.STAGING_PREFIX;
 
     /** Maximum length of a collection name or alias, in Unicode characters. */
     public static final int MAX_COLLECTION_CHARS = 255;

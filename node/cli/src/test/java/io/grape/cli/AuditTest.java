@@ -8,8 +8,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
+import io.grape.model.Point;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Metric;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.node.GrapeNode;
@@ -119,8 +121,8 @@ class AuditTest {
     }
 
     @Test
-    void purgeNeedsTheAdminRoleOnItsNameAndIsRecordedOnce() {
-        byte[] bob = addKey("bob", "--role=admin", "--collections=a*").getBytes(StandardCharsets.US_ASCII);
+    void recordsOfPurgesBackupsAndEvictionsAreTruthful() {
+        byte[] bob = addKey("bob", "--role=admin").getBytes(StandardCharsets.US_ASCII);
         byte[] carol = addKey("carol", "--role=write").getBytes(StandardCharsets.US_ASCII);
         NodeConfig config = NodeConfigFile.single(
                 directory.resolve("data"),
@@ -133,14 +135,21 @@ class AuditTest {
         appender.start();
         logger.addAppender(appender);
         try (GrapeNode node = GrapeNode.launch(config);
-                GrapeClient scoped =
+                GrapeClient admin =
                         GrapeClient.connect(node.clientConfig().credentials(bob).build());
                 GrapeClient writer = GrapeClient.connect(
                         node.clientConfig().credentials(carol).build())) {
-            scoped.createCollection("a", CollectionSchema.empty());
-            assertThat(scoped.admin().purge("a").collectionExists()).isTrue();
-            assertThat(scoped.admin().purge("absent").collectionExists()).isFalse();
-            assertThatThrownBy(() -> scoped.admin().purge("b")).hasMessageContaining("does not permit");
+            admin.createCollection("a", CollectionSchema.empty());
+            assertThat(admin.admin().purge("a").collectionExists()).isTrue();
+            assertThat(admin.admin().purge("absent").collectionExists()).isFalse();
+            admin.createCollection("_restoring-@b", CollectionSchema.empty());
+            assertThatThrownBy(() -> admin.admin().purge("b")).hasMessageContaining("incomplete");
+            assertThatThrownBy(() -> writer.admin().recordBackup()).hasMessageContaining("admin");
+            assertThat(admin.admin().status().lastBackup()).isEmpty();
+            for (int i = 0; i <= 16; i++) {
+                admin.createCollection("old-" + i, 1, Metric.DOT).upsert(Point.of(1));
+                admin.dropCollection("old-" + i);
+            }
             assertThatThrownBy(() -> writer.admin().purge("a")).hasMessageContaining("admin");
         } finally {
             logger.detachAppender(appender);
@@ -148,6 +157,11 @@ class AuditTest {
         assertThat(lines)
                 .filteredOn(line -> line.matches(line("bob", "PURGE_COLLECTION", "a, run \\w+", "OK")))
                 .hasSize(1);
+        assertThat(lines)
+                .anyMatch(line -> line.matches(line("bob", "PURGE_COLLECTION", "b, run \\w+", "SUBMITTED")))
+                .noneMatch(line -> line.matches(line("bob", "PURGE_COLLECTION", "b, run \\w+", "OK")))
+                .anyMatch(
+                        line -> line.matches(line("bob", "DROP_COLLECTION", "old-0, dropped earlier.*", "SUBMITTED")));
     }
 
     private void assertBackupIsDenied(NodeConfig config, String scopedKey) throws IOException {

@@ -178,10 +178,15 @@ public final class DroppedCollectionReaper implements Agent {
         if (!requestedIds.contains(collection.id())) {
             LOG.info("Removing a dropped collection: name={} reason=\"{}\"", PlanText.name(collection.name()), reason);
         }
+        proposeRemoval(metadata, collection);
+    }
+
+    /** Proposes to remove a dropped collection, unless it is brought back first. Returns false if the queue is full. */
+    public static boolean proposeRemoval(Proposer metadata, CollectionDescriptor collection) {
         var command = new RemoveDroppedEncoder()
                 .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
                 .collectionId(collection.id())
                 .droppedRevision(collection.definition().revision());
-        metadata.offer(HostedGroups.METADATA, command.buffer(), command.limit());
+        return metadata.offer(HostedGroups.METADATA, command.buffer(), command.limit());
     }
 }

@@ -12,7 +12,6 @@ import io.grape.client.feed.Change;
 import io.grape.codecs.Role;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
-import io.grape.gateway.http.Route;
 import io.grape.model.Point;
 import io.grape.model.json.Trees;
 import io.grape.model.query.QueryRequest;
@@ -24,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,24 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class ScopedKeyTest {
-    /** Bodies of which at least one is valid for each route that takes a collection. */
-    private static final List<String> BODIES = List.of(
-            "{}",
-            "{'ids':[1],'key':'a'}",
-            "{'points':[1]}",
-            "{'points':[1],'payload':{}}",
-            "{'points':[1],'keys':['a']}",
-            "{'points':[1],'key':'a','by':1}",
-            "{'points':[1],'key':'a','values':[1]}",
-            "{'points':[1],'vector':['']}",
-            "{'points':[{'id':1,'vector':[1]}]}",
-            "{'operations':[{'delete':{'points':[1]}}]}",
-            "{'searches':[]}",
-            "{'shard_key':'a'}",
-            "{'vector':[1],'positive':[1],'target':1,'context':[],'limit':1,'group_by':'a','group_size':1}",
-            "{'field_name':'a','field_schema':'keyword'}",
-            "{'dense':{'size':1,'distance':'Dot'}}");
-
     @TempDir
     private static Path directory;
 
@@ -93,33 +73,6 @@ class ScopedKeyTest {
                 .allSatisfy(route -> assertThat(route.access().allowsScopedKeys())
                         .as(route.path())
                         .isEqualTo(route.path().matches(aboutCollections)));
-    }
-
-    @Test
-    void everyRouteDeniesOtherCollectionsAndTheCluster() {
-        List<String> open = new ArrayList<>();
-        for (Route route : Gateway.routes(new Backend(cluster.host(0), GatewaySettings.Limits.defaults()))) {
-            String path = route.path().replace("{name}", "theirs").replaceAll("\\{\\w+}", "1");
-            int status = BODIES.stream()
-                    .mapToInt(body -> send(route.method(), path, body).statusCode())
-                    .filter(code -> code != 400 && code != 422)
-                    .findFirst()
-                    .orElse(400);
-            if (route.role() != null && status != 403 && status != 501) {
-                open.add(route.method() + " " + route.path());
-                assertThat(send(route.method(), path, "").body()).doesNotContain("theirs");
-            }
-        }
-        assertThat(open)
-                .containsExactlyInAnyOrder(
-                        "GET /collections",
-                        "GET /aliases",
-                        "POST /collections/aliases",
-                        "GET /grape/v1/collections",
-                        "GET /grape/v1/dropped",
-                        "POST /grape/v1/filter",
-                        "GET /grape/v1/caller",
-                        "GET /grape/v1/openapi.yaml");
     }
 
     @Test

@@ -47,6 +47,9 @@ public final class TestCluster implements AutoCloseable {
     private KeyAuthenticator authenticator;
     private final ApiKey.Generated scoped = ApiKey.generate("tenant", Role.ADMIN, List.of("mine*"), new SecureRandom());
 
+    private final ApiKey.Generated neighbour =
+            ApiKey.generate("neighbour", Role.ADMIN, List.of("theirs*"), new SecureRandom());
+
     /** Returns one node without keys that lives as long as the JVM. Use unique collection names, and do not close it. */
     public static synchronized TestCluster shared() {
         if (shared == null) {
@@ -67,6 +70,11 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts nodes whose data groups have at most that many replicas. Node N reads its keys through the link {@code keysN}. */
     public static TestCluster start(Path directory, int size, int replicas, boolean secured) {
+        return start(directory, size, replicas, secured, "{}");
+    }
+
+    /** Like the other overloads, with the {@code limits} section of the configuration. */
+    public static TestCluster start(Path directory, int size, int replicas, boolean secured, String limits) {
         TestCluster cluster = new TestCluster();
         try {
             Path keysFile = secured ? cluster.createKeys(directory.resolve("keys")) : null;
@@ -84,7 +92,8 @@ public final class TestCluster implements AutoCloseable {
         journal: {segment-mib: 16}
         sync: {policy: none}
         http: {enabled: false}
-        """.formatted(id, members, replicas, directory.resolve("data" + id))
+        limits: %s
+        """.formatted(id, members, replicas, directory.resolve("data" + id), limits)
                                 + (secured
                                         ? "security: {keys-file: '"
                                                 + Files.createSymbolicLink(directory.resolve("keys" + id), keysFile)
@@ -106,7 +115,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private Path createKeys(Path file) throws IOException {
-        List<ApiKey> stored = new ArrayList<>(List.of(scoped.key()));
+        List<ApiKey> stored = new ArrayList<>(List.of(scoped.key(), neighbour.key()));
         for (Role role : Role.values()) {
             ApiKey.Generated key = ApiKey.generate(role.name().toLowerCase(Locale.ROOT), role, new SecureRandom());
             keys.put(role, key.token());
@@ -202,6 +211,11 @@ public final class TestCluster implements AutoCloseable {
     /** Returns an admin key for the collections whose names start with "mine". */
     public String scopedKey() {
         return scoped.token();
+    }
+
+    /** Returns an admin key for the collections whose names start with "theirs". */
+    public String neighbourKey() {
+        return neighbour.token();
     }
 
     /** Sends a request with the admin key to node 0. */

@@ -1,6 +1,8 @@
 package io.grape.node;
 
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.PurgeRequest;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.DurableFile;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalErasure;
@@ -52,6 +54,14 @@ final class NodePurger implements Purger {
 
     @Override
     public synchronized PurgeProgress poll(PurgeRequest request) {
+        if (request.isConfirmation()) {
+            if (runs.values().stream()
+                    .noneMatch(run -> run.isFinished && run.request.requestId() == request.requestId())) {
+                throw new GrapeException(
+                        ErrorCode.BAD_REQUEST, "this node has not finished the purge, or has restarted since");
+            }
+            return PurgeProgress.DONE;
+        }
         long nowNs = System.nanoTime();
         if (runs.size() == MAX_RUNS && !runs.containsKey(request)) {
             // Forgetting a run in progress would restart it, and so none might ever finish.

@@ -5,6 +5,7 @@ import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Position;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.Principal;
 import io.grape.codecs.PurgeRequest;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -50,6 +51,7 @@ public final class PurgeCall {
 
     /** Implements {@code ClusterAdmin.purge}. */
     public static PurgeResult run(RequestRouter router, CatalogClient catalog, String name) {
+        checkAccess(router);
         Optional<CollectionInfo> live = catalog.find(name);
         String ownName = live.map(CollectionInfo::name).orElse(name);
         List<Integer> removedIds = Stream.of(name, ownName)
@@ -57,7 +59,7 @@ public final class PurgeCall {
                 .flatMap(each -> catalog.removeDropped(each).stream())
                 .toList();
         List<String> copies = catalog.list().stream()
-                .filter(info -> removedIds.contains(info.id()) || Names.isStaging(info.name()))
+                .filter(info -> removedIds.contains(info.id()) || mayBeCopy(info.name(), List.of(name, ownName)))
                 .map(CollectionInfo::name)
                 .toList();
         // Their own names are unrelated, so removing them for good could surprise the caller.
@@ -85,7 +87,30 @@ public final class PurgeCall {
                     "the purge of '" + name + "' is incomplete: that was an alias of the dropped collections "
                             + formerTargets + ", which still hold their data. Purge them by their own names");
         }
+        for (int nodeId : nodeIds) {
+            router.await(router.request().purge(request.confirmation()).toNode(nodeId), PurgeCall::decode);
+        }
         return new PurgeResult(live.isPresent(), removedIds.size(), nodeIds);
+    }
+
+    /** Sends a harmless request that needs the same rights, so that a purge that would be denied removes nothing. */
+    private static void checkAccess(RequestRouter router) {
+        try {
+            router.await(router.request().placementQuery(), (buffer, offset, positions) -> true);
+        } catch (GrapeException failure) {
+            throw failure.code() != ErrorCode.FORBIDDEN
+                    ? failure
+                    : failure.withMessage(
+                            "a purge discards the change feed of all collections, so it needs an admin key"
+                                    + " without a scope: " + failure.getMessage());
+        }
+    }
+
+    /** Only the temporary name of a scoped key's recovery shows its target. */
+    private static boolean mayBeCopy(String collection, List<String> purged) {
+        return collection.startsWith(Principal.SCOPED_STAGING_PREFIX)
+                ? purged.contains(collection.substring(Principal.SCOPED_STAGING_PREFIX.length()))
+                : Names.isStaging(collection);
     }
 
     private List<Integer> awaitNodes() {

@@ -5,8 +5,10 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import io.grape.codecs.Principal;
 import io.grape.model.Checks;
 import io.grape.platform.file.DurableFile;
+import java.io.File;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -133,21 +135,33 @@ final class SnapshotDirectory {
         return Files.createTempFile(createFolder(TEMPORARY), "", "");
     }
 
-    /** Truncates a temporary file. Writes fail with 507 instead of taking the space that the node needs. */
-    OutputStream openForWriting(Path temporary) throws IOException {
+    /** Truncates a temporary file. Writes fail with 507 instead of taking the space that the node or other scopes need. */
+    OutputStream openForWriting(Path temporary, Principal caller) throws IOException {
         FileStore disk = Files.getFileStore(root);
+        long storedBytes = caller.isScoped() ? sizeOf(root.toFile()) : 0;
         return new FilterOutputStream(Files.newOutputStream(temporary)) {
+            private long heldBytes = storedBytes;
+
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
-                if (disk.getUsableSpace() - length < minFreeBytes) {
+                heldBytes += caller.isScoped() ? length : 0;
+                long keptBytes = minFreeBytes + heldBytes / Principal.STORAGE_SHARE_DIVISOR;
+                if (disk.getUsableSpace() - length < keptBytes) {
                     throw new ApiException(
                             507,
-                            "Insufficient storage: the snapshot would leave less than " + (minFreeBytes >> 20)
+                            "Insufficient storage: the snapshot would leave less than " + (keptBytes >> 20)
                                     + " MiB free; delete snapshots, or use 'grape backup' on another machine");
                 }
                 out.write(bytes, offset, length);
             }
         };
+    }
+
+    private static long sizeOf(File file) {
+        File[] children = Files.isSymbolicLink(file.toPath()) ? null : file.listFiles();
+        return children == null
+                ? file.length()
+                : Stream.of(children).mapToLong(SnapshotDirectory::sizeOf).sum();
     }
 
     /** Durably turns a temporary file into a snapshot. It never replaces one. */

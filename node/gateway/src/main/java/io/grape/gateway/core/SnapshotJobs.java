@@ -1,5 +1,10 @@
 package io.grape.gateway.core;
 
+import io.grape.codecs.Principal;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
@@ -25,17 +30,26 @@ public final class SnapshotJobs implements AutoCloseable {
             new ArrayBlockingQueue<>(MAX_WAITING_JOBS),
             Thread.ofPlatform().name("grape-collection-snapshot").daemon().factory());
 
+    private final Map<Future<?>, List<String>> scopesByJob = new HashMap<>();
+
     SnapshotJobs() {}
 
-    <T> Future<T> submit(Callable<T> job) {
+    synchronized <T> Future<T> submit(Principal caller, Callable<T> job) {
+        scopesByJob.keySet().removeIf(Future::isDone);
+        int held = Collections.frequency(scopesByJob.values(), caller.collections());
         try {
-            return executor.submit(job);
+            if (caller.exceedsShare(held + 1L, (long) MAX_WAITING_JOBS - scopesByJob.size())) {
+                throw new RejectedExecutionException();
+            }
+            Future<T> result = executor.submit(job);
+            scopesByJob.put(result, caller.collections());
+            return result;
         } catch (RejectedExecutionException ex) {
             throw executor.isShutdown()
                     ? stopping()
                     : new ApiException(
                             429,
-                            "Rate limiting exceeded: " + MAX_WAITING_JOBS
+                            "Rate limiting exceeded: " + executor.getQueue().size()
                                     + " snapshot operations are waiting on this node; retry later");
         }
     }

@@ -97,7 +97,7 @@ public final class SnapshotOperations {
             Path temporary = directory.createTemporary();
             try {
                 boolean isOneInstant = CollectionSnapshot.write(
-                        client, source, !caller.isScoped(), () -> directory.openForWriting(temporary));
+                        client, source, !caller.isScoped(), () -> directory.openForWriting(temporary, caller));
                 SnapshotInfo snapshot = publish(directory, temporary);
                 LOG.info("Collection snapshot created: name={} oneInstant={}", snapshot.name(), isOneInstant);
                 return snapshot;
@@ -144,7 +144,7 @@ public final class SnapshotOperations {
         return run(directory -> {
             Path temporary = directory.createTemporary();
             try {
-                try (OutputStream out = directory.openForWriting(temporary)) {
+                try (OutputStream out = directory.openForWriting(temporary, caller)) {
                     upload.transferTo(out);
                 }
                 return submit("UPLOAD_SNAPSHOT", _ -> {
@@ -261,7 +261,7 @@ public final class SnapshotOperations {
 
     /** Logs a failure, because the caller may not wait for it. */
     private <T> Future<T> submit(String action, FileStep<T> job) {
-        return backend.snapshotJobs().submit(() -> {
+        return backend.snapshotJobs().submit(caller, () -> {
             try {
                 T result = run(job);
                 backend.host().onSnapshotOperation(caller, action, collection);

@@ -3,9 +3,12 @@ package io.grape.gateway.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.codecs.Principal;
+import io.grape.codecs.Role;
 import io.grape.gateway.core.SnapshotDirectory.Location;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -90,8 +93,22 @@ class SnapshotDirectoryTest {
         Path leftover = directory.createTemporary();
         SnapshotDirectory full = SnapshotDirectory.open(root, Long.MAX_VALUE);
         assertThat(leftover).doesNotExist();
-        try (OutputStream out = full.openForWriting(full.createTemporary())) {
+        try (OutputStream out = full.openForWriting(full.createTemporary(), Principal.ANONYMOUS)) {
             assertFails(507, () -> out.write(new byte[1]));
+        }
+    }
+
+    @Test
+    void scopedKeyLeavesSpaceInProportionToTheSnapshots() throws IOException {
+        var scoped = new Principal("a", Role.ADMIN, List.of("a*"));
+        var tight = SnapshotDirectory.open(root, Files.getFileStore(root).getUsableSpace() - (4L << 30));
+        try (var sparse = new RandomAccessFile(tight.createTemporary().toFile(), "rw")) {
+            sparse.setLength(64L << 30);
+        }
+        try (OutputStream limited = tight.openForWriting(tight.createTemporary(), scoped);
+                OutputStream unlimited = tight.openForWriting(tight.createTemporary(), Principal.ANONYMOUS)) {
+            assertFails(507, () -> limited.write(new byte[1]));
+            unlimited.write(new byte[1]);
         }
     }
 }

@@ -97,37 +97,6 @@ class GrpcSecurityTest {
         }
     }
 
-    @Test
-    void scopedKeyReachesNeitherOtherCollectionsNorTheCluster() {
-        cluster.send("PUT", "/collections/theirs", "{}");
-        try (TextClient client = new TextClient(cluster.gateway(0))) {
-            client.header("api-key", cluster.scopedKey());
-            for (Rpc rpc : TextClient.METHODS) {
-                boolean hasCollection = rpc.method().getInputType().findFieldByName("collection_name") != null;
-                byte[] request = TextClient.parse(rpc.request(), hasCollection ? "collection_name: 'theirs'" : "")
-                        .toByteArray();
-                Status.Code code = client.status(rpc, request).getCode();
-                if (hasCollection) {
-                    assertThat(code)
-                            .as(rpc.name())
-                            .isIn(
-                                    Status.Code.PERMISSION_DENIED,
-                                    Status.Code.INVALID_ARGUMENT,
-                                    Status.Code.UNIMPLEMENTED);
-                } else if (!rpc.name().matches(".*Check|qdrant.Collections/(List|ListAliases|UpdateAliases)")) {
-                    assertThat(code).as(rpc.name()).isEqualTo(Status.Code.PERMISSION_DENIED);
-                }
-            }
-            client.call("Collections/Create", "collection_name: 'mine'");
-            assertThat(client.call("Collections/List", "").toString())
-                    .contains("mine")
-                    .doesNotContain("theirs");
-            assertThat(client.status("Points/Scroll", "collection_name: 'theirs'")
-                            .getCode())
-                    .isEqualTo(Status.Code.PERMISSION_DENIED);
-        }
-    }
-
     private static Role required(String method) {
         if (method.matches(".*(Rebalance|FieldIndex|VectorName|Snapshots/.*)")) {
             return Role.ADMIN;

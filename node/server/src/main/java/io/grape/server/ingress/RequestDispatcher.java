@@ -1,12 +1,16 @@
 package io.grape.server.ingress;
 
 import io.grape.cluster.AdminRequests;
+import io.grape.cluster.DroppedCollectionReaper;
+import io.grape.cluster.Proposer;
 import io.grape.cluster.migration.MigrationRequester;
 import io.grape.cluster.rebalance.RebalanceRequestHandler;
 import io.grape.codecs.BackPressure;
 import io.grape.codecs.FrameValidator;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.Operation;
+import io.grape.codecs.Principal;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -32,6 +36,7 @@ import io.grape.store.admission.FeatureGate;
 import io.grape.store.admission.WriteAdmission;
 import io.grape.store.admission.WriteLimits;
 import io.grape.store.capacity.ClientPressure;
+import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import java.nio.ByteOrder;
@@ -341,7 +346,7 @@ final class RequestDispatcher {
             return code;
         }
         return switch (operation.kind()) {
-            case WRITE -> admission.offer(request, group) ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
+            case WRITE -> group.groupId() == HostedGroups.METADATA ? submitAfterTrial(group) : submitWrite(group);
             case READ -> submitRead(group);
             case INLINE -> {
                 if (accessesData) {
@@ -353,6 +358,29 @@ final class RequestDispatcher {
                         : result;
             }
         };
+    }
+
+    @HotPath
+    private ErrorCode submitWrite(HostedGroup group) {
+        return admission.offer(request, group) ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
+    }
+
+    /** The removals precede the request in the log, so that apply finds no need to remove anything else. */
+    private ErrorCode submitAfterTrial(HostedGroup group) {
+        Principal caller = replies.principal(request.sessionId());
+        boolean isDrained = group.appliedIndex().getAsLong() >= group.status().lastIndex();
+        try {
+            for (CollectionDescriptor old :
+                    group.state().catalogTrials().run(caller, request, group.state(), isDrained, requestNs)) {
+                if (caller.isScoped() && !DroppedCollectionReaper.proposeRemoval(Proposer.into(rings), old)) {
+                    return ErrorCode.BACK_PRESSURE;
+                }
+                sessions.audit(request.sessionId()).onEviction(old.name());
+            }
+        } catch (GrapeException rejection) {
+            return request.reject(rejection);
+        }
+        return submitWrite(group);
     }
 
     @HotPath

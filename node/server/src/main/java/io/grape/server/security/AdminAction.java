@@ -42,8 +42,14 @@ import org.jspecify.annotations.Nullable;
  * @param correlationId matches the reply
  * @param operation the request type
  * @param target what the request acts on
+ * @param isPartial whether a successful reply leaves open if the action succeeds, as for each poll of a purge
  */
-public record AdminAction(long correlationId, Operation operation, String target) {
+public record AdminAction(long correlationId, Operation operation, String target, boolean isPartial) {
+    /** Creates an action whose reply is its outcome. */
+    public AdminAction(long correlationId, Operation operation, String target) {
+        this(correlationId, operation, target, false);
+    }
+
     /** Returns whether requests of a type are administrative, which includes those of backups and restores. */
     @HotPath
     public static boolean covers(Operation operation) {
@@ -51,13 +57,12 @@ public record AdminAction(long correlationId, Operation operation, String target
                 || operation == Operation.EXPORT_ROWS
                 || operation == Operation.EXPORT_PINNED_ROWS
                 || operation == Operation.CHANGE_PIN
-                || operation == Operation.RECORD_BACKUP
                 || operation == Operation.IMPORT_ROWS;
     }
 
     /** Returns a copy whose text, which comes from the client, is bounded. */
     public AdminAction abbreviated() {
-        return new AdminAction(correlationId, operation, AuditLog.abbreviate(target));
+        return new AdminAction(correlationId, operation, AuditLog.abbreviate(target), isPartial);
     }
 
     /** Describes an administrative request, or returns null if it only asks for a status or plan. */
@@ -123,7 +128,9 @@ public record AdminAction(long correlationId, Operation operation, String target
             }
             default -> request.has(RequestField.COLLECTION_ID) ? collection(request, catalog) : "";
         };
-        return target == null ? null : new AdminAction(request.correlationId(), request.operation(), target);
+        boolean isPartial = request.operation() == Operation.PURGE_COLLECTION
+                && !PurgeRequest.of(request).isConfirmation();
+        return target == null ? null : new AdminAction(request.correlationId(), request.operation(), target, isPartial);
     }
 
     /** Describes the operations that delete by a filter or a whole shard key, without values. Returns null if there are none. */
@@ -166,6 +173,7 @@ public record AdminAction(long correlationId, Operation operation, String target
                 && operation != Operation.UPDATE
                 && (operation.routing() != Operation.Routing.METADATA || operation == Operation.PURGE_COLLECTION)
                 && operation == previous.operation
+                && isPartial == previous.isPartial
                 && target.equals(previous.target);
     }
 

@@ -2,9 +2,9 @@ package io.grape.server.security;
 
 import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
 import io.grape.codecs.PublishRequest;
-import io.grape.codecs.PurgeRequest;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
@@ -26,8 +26,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Checks requests against the scope of their key. An operation that names no collection is denied unless it is listed
- * here. Only a collection's own name counts, so an alias never widens a scope.
+ * Checks requests against the scope of their key. The switch has no default, so a new operation must declare its
+ * scope here. Only a collection's own name counts, so an alias never widens a scope.
  *
  * <p>Stateless. Permitting a read or write of points does not allocate.
  */
@@ -44,14 +44,36 @@ public final class CollectionAuthorizer {
             return ErrorCode.OK;
         }
         boolean isPermitted = switch (request.operation()) {
-            // Every client needs these four. Their handlers omit what belongs to other collections.
+            // Every client needs these three. Their handlers omit what belongs to other collections.
             case ROUTE_QUERY, LIST_COLLECTIONS -> true;
             case READ_CHANGES -> group.groupId() != HostedGroups.METADATA;
-            case PURGE_COLLECTION -> mayPurge(principal, request, group.state().catalog());
             case STATUS -> request.groupId() == RequestView.NO_GROUP; // a ping
             case CREATE_COLLECTION, UNDROP_COLLECTION, RENAME_COLLECTION, PUBLISH_COLLECTION, UPDATE_ALIASES ->
                 namesAreInScope(principal, request, group.state().catalog());
-            default -> request.has(RequestField.COLLECTION_ID);
+            // Authorized by the id of their collection.
+            case UPSERT,
+                    DELETE,
+                    UPDATE,
+                    GET,
+                    SEARCH,
+                    QUERY,
+                    EXPORT_ROWS,
+                    EXPORT_PINNED_ROWS,
+                    IMPORT_ROWS,
+                    DROP_COLLECTION,
+                    ALTER_COLLECTION,
+                    COMPACT_COLLECTION,
+                    REBUILD_COLLECTION -> request.has(RequestField.COLLECTION_ID);
+            // A purge discards the change feed of all collections, because they share the journals.
+            case PURGE_COLLECTION,
+                    CHANGE_PIN,
+                    RECORD_BACKUP,
+                    CHANGE_NODE,
+                    MOVE_SHARD,
+                    REBALANCE,
+                    CHANGE_PLACEMENT,
+                    JOIN_CLUSTER,
+                    PLACEMENT_QUERY -> false;
         };
         if (!isPermitted) {
             return deny(principal, request);
@@ -70,13 +92,26 @@ public final class CollectionAuthorizer {
                     ? ErrorCode.OK
                     : BackPressure.CATALOG_CHANGE.reject(request);
         }
-        return principal.mayAccess(collection.name()) ? ErrorCode.OK : deny(principal, request);
+        if (!principal.mayAccess(collection.name())) {
+            return deny(principal, request);
+        }
+        return request.operation() == Operation.UNDROP_COLLECTION
+                ? authorizeAliases(principal, request, collection)
+                : ErrorCode.OK;
     }
 
-    /** A live collection is authorized by its id. */
-    private static boolean mayPurge(Principal principal, RequestView request, Catalog<?> catalog) {
-        return catalog.byIdIncludingDropped(request.collectionId()) != null
-                || principal.mayAccess(PurgeRequest.of(request).name());
+    /** Under its former name, a collection regains its aliases, which may since have been given up or meant for another. */
+    private static ErrorCode authorizeAliases(Principal principal, RequestView request, CollectionDescriptor dropped) {
+        String name = request.decode(new UndropCollectionDecoder()).name();
+        if (!name.equals(dropped.name())
+                || dropped.definition().aliases().stream().allMatch(principal::mayAccess)) {
+            return ErrorCode.OK;
+        }
+        return request.reject(
+                ErrorCode.FORBIDDEN,
+                principal.describeDenial("bringing back the aliases "
+                                + dropped.definition().aliases()) + ", or undrop '" + name
+                        + "' under another name (--as), which omits them");
     }
 
     private static ErrorCode deny(Principal principal, RequestView request) {

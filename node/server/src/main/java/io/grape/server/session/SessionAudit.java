@@ -1,5 +1,6 @@
 package io.grape.server.session;
 
+import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -54,6 +55,11 @@ public final class SessionAudit {
         log.record(caller, request.operation().name(), "collection id " + request.collectionId(), ErrorCode.FORBIDDEN);
     }
 
+    /** Records that a dropped collection is about to be removed to make room for the caller's change. */
+    public void onEviction(String name) {
+        log.submitted(caller, new AdminAction(0, Operation.DROP_COLLECTION, name + ", dropped earlier, to make room"));
+    }
+
     @HotPath
     void onReply(long correlationId, ErrorCode code, String text) {
         List<AdminAction> actions = pending;
@@ -70,7 +76,8 @@ public final class SessionAudit {
 
     private synchronized void finish(AdminAction action, ErrorCode code) {
         pending = without(action.correlationId()).toList();
-        if (ErrorMessages.retryAfterMs(code) == ErrorMessages.NO_RETRY) {
+        if (ErrorMessages.retryAfterMs(code) == ErrorMessages.NO_RETRY
+                && !(action.isPartial() && code == ErrorCode.OK)) {
             log.record(caller, action.name(), action.target(), code);
         }
     }

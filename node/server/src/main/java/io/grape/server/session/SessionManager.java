@@ -137,6 +137,15 @@ public final class SessionManager implements AutoCloseable {
             reject(clientId, correlationId, ErrorCode.AUTHENTICATION_FAILED, nowNs);
             return;
         }
+        long held = sessions.stream()
+                .map(Session::openedBy)
+                .filter(other -> other != null && other.collections().equals(principal.collections()))
+                .count();
+        if (principal.exceedsShare(held + 1, limits.maxSessions() - sessions.size() - 1L)
+                && !evictOldestSession(clientId, principal)) {
+            rejectAtSessionLimit(clientId);
+            return;
+        }
         ClientEgress egress = transport.openEgress(true);
         boolean isShared = connect.isShared() == BooleanType.TRUE;
         Session session = new Session(

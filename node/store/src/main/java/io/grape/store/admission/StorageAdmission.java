@@ -2,6 +2,7 @@ package io.grape.store.admission;
 
 import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -12,10 +13,14 @@ import io.grape.platform.HotPath;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.apply.StorageAllowance;
 import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.capacity.NodeBudget;
 import io.grape.store.catalog.Collection;
 import io.grape.store.config.NodeLimits;
+import io.grape.store.group.HostedGroup;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.storage.CollectionStore;
+import io.grape.store.storage.MappedStore;
+import java.util.List;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +58,39 @@ public final class StorageAdmission {
             case CREATE_COLLECTION -> checkNewStore(request, limits.resources().disk());
             default -> ErrorCode.OK;
         };
+    }
+
+    /** Keeps a scope from filling the node, which would stop all writes and remove everyone's dropped collections. */
+    @HotPath
+    static void checkShare(Principal caller, List<HostedGroup> groups, WriteLimits limits) {
+        NodeBudget budget = limits.resources().budget();
+        long usedBytes = budget.usedBytes();
+        long freeBytes = Math.min(
+                budget.disk().freeBytes() - budget.disk().reservedBytes(),
+                budget.limitBytes() - usedBytes - limits.maxInFlightBytes());
+        // No scope holds more than is used.
+        if (freeBytes < usedBytes / Principal.STORAGE_SHARE_DIVISOR) {
+            checkShare(caller, groups, Math.max(0, freeBytes));
+        }
+    }
+
+    private static void checkShare(Principal caller, List<HostedGroup> groups, long freeBytes) {
+        long heldBytes = groups.stream()
+                .flatMap(group -> group.data().catalog().allIncludingDropped().stream())
+                .filter(collection -> caller.mayAccess(collection.name()))
+                .mapToLong(collection -> collection.store() instanceof MappedStore mapped
+                        ? mapped.points().fileBytes()
+                        : 0)
+                .sum();
+        if (caller.exceedsShare(heldBytes / Principal.STORAGE_SHARE_DIVISOR, freeBytes)) {
+            throw new GrapeException(
+                    ErrorCode.MEMORY_LIMIT,
+                    "the scope " + caller.collections() + " stores " + heldBytes
+                            + " bytes on this node, including dropped"
+                            + " collections, and may store " + Principal.STORAGE_SHARE_DIVISOR + " times the "
+                            + freeBytes
+                            + " that are free; delete points and compact, add space, or use a key without a scope");
+        }
     }
 
     private static long importedRowBytes(RequestView request) {

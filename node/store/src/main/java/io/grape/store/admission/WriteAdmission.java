@@ -52,6 +52,7 @@ public final class WriteAdmission {
     private final WriteLimits limits;
     private final FeatureGate features;
     private final StrictWrites strict;
+    private final LongFunction<Principal> callers;
     private final ProposedWrite proposed = new ProposedWrite();
     private final List<Check> checks;
 
@@ -70,6 +71,7 @@ public final class WriteAdmission {
         this.groups = groups;
         this.limits = limits;
         this.features = features;
+        this.callers = callers;
         this.strict = new StrictWrites(groups, callers);
         this.checks = List.of(
                 // May this replica accept a write from this caller?
@@ -85,6 +87,7 @@ public final class WriteAdmission {
                 WriteAdmission::checkMigration,
                 WriteAdmission::checkOwnership,
                 write -> StorageAdmission.check(write, limits),
+                write -> addsData(write.operation()) ? checkShare(write.request()) : ErrorCode.OK,
                 this::setRetention,
                 // These spend an allowance, so they come last.
                 WriteAdmission::checkIndexingBacklog,
@@ -113,12 +116,30 @@ public final class WriteAdmission {
         UpdateChecks.checkFilters(operations, collection.schema());
         UpdateChecks.checkSchema(request, operations, collection);
         DamageCheck.check(operations, collection, group.data());
+        if (operations.stream().anyMatch(WriteAdmission::addsData)) {
+            checkShare(request);
+        }
         strict.checkUpdate(request, group, operations);
         onAccepted.accept(operations);
         boolean needsScan = operations.stream()
                 .map(operation -> Updates.filter(Updates.unwrapped(operation)))
                 .anyMatch(filter -> filter != null && !filter.isAll());
         return needsScan ? new CandidateScan(request, group, operations, heap.bytes()) : null;
+    }
+
+    @HotPath
+    private static boolean addsData(Operation operation) {
+        return operation == Operation.UPSERT
+                || operation == Operation.IMPORT_ROWS
+                || operation == Operation.CREATE_COLLECTION;
+    }
+
+    private static boolean addsData(Update operation) {
+        return switch (Updates.unwrapped(operation)) {
+            case Update.Delete _, Update.DeletePayload _, Update.ClearPayload _, Update.DeleteVectors _ -> false;
+            case Update.KeyChange.DELETE, Update.KeyChange.SHRINK -> false;
+            default -> true;
+        };
     }
 
     /** Repeats the check of space for a write that has waited for a scan, while others used space. Ingress thread only. */
@@ -228,6 +249,15 @@ public final class WriteAdmission {
     @HotPath
     private ErrorCode checkContents(ProposedWrite write) {
         return write.group().state().handlers().validate(write.request(), limits.node());
+    }
+
+    @HotPath
+    private ErrorCode checkShare(RequestView request) {
+        Principal caller = callers.apply(request.sessionId());
+        if (caller.isScoped()) {
+            StorageAdmission.checkShare(caller, groups.dataGroups(), limits);
+        }
+        return ErrorCode.OK;
     }
 
     /** Apply has neither a clock nor a configuration, so an entry that drops a collection carries both from the leader. */

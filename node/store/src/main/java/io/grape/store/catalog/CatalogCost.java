@@ -15,7 +15,7 @@ public final class CatalogCost {
     private static final long MAX_COPIED_BYTES = 32L << 20;
 
     /** Every replica keeps the definitions as trees, at up to 250 bytes per value. */
-    private static final long MAX_VALUES = 100_000;
+    static final long MAX_VALUES = 100_000;
 
     /** Covers the usual tuning options, so that they do not limit the number of collections. */
     private static final long FREE_VALUES_PER_COLLECTION = 64;
@@ -69,7 +69,7 @@ public final class CatalogCost {
         return collection == null ? 0 : countedValues(collection.definition());
     }
 
-    private static long countedValues(CollectionDefinition definition) {
+    static long countedValues(CollectionDefinition definition) {
         CollectionSchema schema = definition.schema();
         long values = definition.aliases().size() + descendants(schema.metadata()) + descendants(schema.options());
         for (VectorColumn column : schema.columns()) {

@@ -2,6 +2,7 @@ package io.grape.store.catalog;
 
 import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.Principal;
 import io.grape.codecs.PublishRequest;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReason;
@@ -260,20 +261,58 @@ public final class CatalogEditor {
         if (changed.isEmpty() && unchanged.size() == base.allIncludingDropped().size()) {
             return null;
         }
-        while (!droppedIds.isEmpty() && exceedsLimit()) {
-            evictedIds.add(droppedIds.getFirst());
-            remove(droppedIds.getFirst());
-        }
+        makeRoom();
         checkSize("all collection definitions", totalBytes(), MAX_CATALOG_BYTES);
         CatalogCost.checkValues(base, entry());
         return entry();
     }
 
-    /** Returns the names of the dropped collections that {@link #finish} removed to make room. */
-    public List<String> evictedNames() {
+    /** Removes the oldest dropped collections while a limit is exceeded. */
+    public void makeRoom() {
+        while (!droppedIds.isEmpty() && exceedsLimit()) {
+            evict(droppedIds.getFirst());
+        }
+    }
+
+    /**
+     * Keeps a caller within its {@linkplain Principal#exceedsShare share} of each limit, by removing its own oldest dropped
+     * collections or else by failing. {@link #finish} then removes nobody else's. Only before the log.
+     *
+     * @param otherChanges the changes in flight, each of which may take the last place
+     */
+    public void fitShare(Principal caller, int otherChanges) {
+        List<CollectionDescriptor> after = new ArrayList<>(base.allIncludingDropped());
+        after.removeIf(old -> !unchanged.contains(old.id()));
+        changed.values().forEach(definition -> after.add(new CollectionDescriptor(definition)));
+        // A drop lengthens a definition a little, which must not keep a scope from shrinking.
+        boolean isDrop = changed.values().stream().allMatch(CollectionDefinition::isDropped);
+        for (CatalogBudget budget : CatalogBudget.values()) {
+            long before = budget.usedBy(caller, base.allIncludingDropped());
+            while (true) {
+                long held = budget.usedBy(caller, after);
+                long free = budget.limit(maxCollections) - otherChanges - budget.usedBy(Principal.ANONYMOUS, after);
+                if (held <= before || !caller.exceedsShare(isDrop && budget == CatalogBudget.BYTES ? 0 : held, free)) {
+                    break;
+                }
+                CollectionDescriptor oldest = base.dropped().stream()
+                        .filter(old -> unchanged.contains(old.id()) && budget.usedBy(caller, List.of(old)) > 0)
+                        .findFirst()
+                        .orElseThrow(() -> budget.exceeded(caller, held, free));
+                after.remove(oldest);
+                evict(oldest.id());
+            }
+        }
+    }
+
+    private void evict(int id) {
+        evictedIds.add(id);
+        remove(id);
+    }
+
+    /** Returns the dropped collections that were removed to make room. */
+    public List<? extends CollectionDescriptor> evicted() {
         return base.allIncludingDropped().stream()
                 .filter(collection -> evictedIds.contains(collection.id()))
-                .map(CollectionDescriptor::name)
                 .toList();
     }
 

@@ -55,7 +55,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             Operation.UPDATE_ALIASES);
 
     /** A decoded request. */
-    private interface Edit {
+    interface Edit {
         void applyTo(CatalogEditor editor);
 
         /** Runs the rules, and rejects what the decoder has ignored. Only before the log. */
@@ -154,6 +154,11 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
 
     @Override
     public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
+        applyEdit(request, index, state, outcome);
+        state.catalogTrials().onApplied(request);
+    }
+
+    private static void applyEdit(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
         Edit edit;
         try {
             edit = decode(request);
@@ -177,16 +182,16 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
         if (entry != null) {
             state.setCatalog(entry);
         }
-        for (String name : editor.evictedNames()) {
+        for (CollectionDescriptor evicted : editor.evicted()) {
             LOG.info(
                     "Removing a dropped collection: name={} reason=\"the limit on their number or on the size of definitions is reached\"",
-                    PlanText.name(name));
+                    PlanText.name(evicted.name()));
         }
         outcome.finish(editor.result());
         outcome.effects().record(index, entry != null);
     }
 
-    private static Edit decode(RequestView request) {
+    static Edit decode(RequestView request) {
         int id = request.collectionId();
         return switch (request.operation()) {
             case CREATE_COLLECTION -> {

@@ -56,6 +56,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     private final ReplicaStores stores;
     private final Replies replies;
     private final WriteHold writeHold = new WriteHold();
+    private final CatalogTrials catalogTrials = new CatalogTrials();
     private final Quarantine quarantine;
     private final PendingWrites pendingWrites = new PendingWrites();
     private final RequestView request = new RequestView();
@@ -162,6 +163,11 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     @HotPath
     public WriteHold writeHold() {
         return writeHold;
+    }
+
+    /** Returns the leader's trials of catalog changes. Thread-safe. */
+    public CatalogTrials catalogTrials() {
+        return catalogTrials;
     }
 
     /** Returns the limits as of the last applied entry. Thread-safe. */

@@ -1,5 +1,6 @@
 package io.grape.store.admission;
 
+import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.pipeline.GroupStatus;
@@ -36,7 +37,7 @@ public record TestAdmission(long maxInFlightBytes) {
                 NodeLimits.defaults(), maxInFlightBytes, 256 << 20, NodeResources.unlimited(() -> 0, () -> 0));
         // The only member supports no more than the active version.
         var features = new FeatureGate(groups, _ -> group.state().featureVersion());
-        return new WriteAdmission(groups, limits, features, _ -> null, (_, _) -> ErrorCode.OK);
+        return new WriteAdmission(groups, limits, features, _ -> Principal.ANONYMOUS, (_, _) -> ErrorCode.OK);
     }
 
     private static HostedGroup leader(int groupId, StateMachine state) {

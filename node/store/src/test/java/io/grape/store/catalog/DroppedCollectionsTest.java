@@ -92,7 +92,7 @@ class DroppedCollectionsTest {
         var editor = new CatalogEditor(catalog, catalog.revision() + 1, MAX_COLLECTIONS);
         change.accept(editor);
         CatalogEntry entry = editor.finish();
-        evicted.addAll(editor.evictedNames());
+        editor.evicted().forEach(collection -> evicted.add(collection.name()));
         if (entry != null) {
             catalog = catalog.apply(entry, CollectionDescriptor::new);
         }

@@ -1,0 +1,48 @@
+package io.grape.store.catalog;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.Principal;
+import io.grape.codecs.sbe.ErrorCode;
+import java.util.List;
+
+/** The limits of the catalog that all scopes share. */
+enum CatalogBudget {
+    COLLECTIONS("collections (limits.max-collections); drop one"),
+    DROPPED("places for dropped collections; drop this one permanently, or delete its points first"),
+    BYTES("bytes of collection definitions; use less metadata, or drop a collection permanently"),
+    VALUES("values in metadata, options, stop words and aliases; use fewer");
+
+    private final String unitAndRemedy;
+
+    CatalogBudget(String unitAndRemedy) {
+        this.unitAndRemedy = unitAndRemedy;
+    }
+
+    long limit(int maxCollections) {
+        return switch (this) {
+            case COLLECTIONS -> maxCollections;
+            case DROPPED -> CatalogEditor.MAX_DROPPED;
+            case BYTES -> CatalogEditor.MAX_CATALOG_BYTES;
+            case VALUES -> CatalogCost.MAX_VALUES;
+        };
+    }
+
+    long usedBy(Principal scope, List<? extends CollectionDescriptor> collections) {
+        return collections.stream()
+                .filter(collection -> scope.mayAccess(collection.name()))
+                .mapToLong(collection -> switch (this) {
+                    case COLLECTIONS -> collection.definition().isDropped() ? 0 : 1;
+                    case DROPPED -> collection.definition().isDropped() ? 1 : 0;
+                    case BYTES -> Integer.BYTES + collection.encodedDefinition().length;
+                    case VALUES -> CatalogCost.countedValues(collection.definition());
+                })
+                .sum();
+    }
+
+    GrapeException exceeded(Principal scope, long held, long free) {
+        return new GrapeException(
+                ErrorCode.COLLECTION_LIMIT,
+                "the scope " + scope.collections() + " may use as much as it leaves free, but would use " + held
+                        + " and leave " + Math.max(0, free) + " " + unitAndRemedy);
+    }
+}
