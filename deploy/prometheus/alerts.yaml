@@ -43,6 +43,45 @@ groups:
           summary: "{{ $value }} groups report {{ $labels.reason }}"
           description: "Writes to these groups are blocked. Check that a majority of their members are running and connected."
           runbook: docs/how-to/troubleshooting.md#a-node-is-down-or-a-group-has-no-leader
+      - alert: GrapeRequestsFailing
+        # Leaves out probes, mistakes of clients, and the redirects and back-pressure that native clients retry.
+        expr: |
+          sum by (job, protocol) (rate(grape_api_requests_total{route!~"GET /(livez|healthz|readyz|startupz|metrics)|STATUS|ROUTE_QUERY|.*Health.*",
+            status=~"408|429|499|5..|UNAVAILABLE|INTERNAL|UNKNOWN|DEADLINE_EXCEEDED|CANCELLED|RESOURCE_EXHAUSTED|TIMED_OUT|NO_QUORUM|IO_FAILURE|DATA_CORRUPT|QUARANTINED|STORAGE_FULL|MEMORY_LIMIT"}[5m]))
+          / sum by (job, protocol) (rate(grape_api_requests_total{route!~"GET /(livez|healthz|readyz|startupz|metrics)|STATUS|ROUTE_QUERY|.*Health.*"}[5m])) > 0.01
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of {{ $labels.protocol }} requests fail, time out or are shed"
+          description: "Find the route, status and collection in grape_api_requests_total, and the request ids in the log."
+          runbook: docs/how-to/troubleshooting.md#requests-fail-or-are-slow
+      - alert: GrapeRequestsSlow
+        # Covers reads of points and upserts. Snapshots and administration may take long.
+        expr: |
+          histogram_quantile(0.99, sum by (le, job, protocol, route) (rate(grape_api_request_seconds_bucket{
+            route=~".*/points.*|qdrant.Points/.*|SEARCH|QUERY|GET|UPSERT|UPDATE|DELETE"}[5m]))) > 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The p99 latency of {{ $labels.route }} is {{ $value | humanizeDuration }}"
+          description: "Look for 'Slow request' in the log. Adapt the threshold to your application."
+          runbook: docs/how-to/troubleshooting.md#requests-fail-or-are-slow
+      - alert: GrapeNodeSlow
+        expr: max by (job, peer) (grape_node_slow) == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.peer }} is much slower than its peers"
+          description: "Run grape status for the reason. Check the node's disk and processors."
+          runbook: docs/how-to/troubleshooting.md#health-is-not-green
+      - alert: GrapeClockOffset
+        expr: abs(grape_clock_offset_seconds) > 5
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The clocks of {{ $labels.instance }} and node {{ $labels.peer }} differ by {{ $value | humanizeDuration }}"
+          description: "Check time synchronization on the node that differs from most others."
+          runbook: docs/how-to/troubleshooting.md#health-is-not-green
       - alert: GrapeReplicaStalled
         expr: max by (job, reason) (grape_health_reasons{reason=~".+_stalled"}) > 0
         for: 1m

@@ -61,9 +61,11 @@ class TroubleshootingRunbookTest {
     private void diagnoseClientsAndElections() throws IOException {
         try (var clients = new Runbook("troubleshooting.md", "## A client cannot connect");
                 var keys = new Runbook("troubleshooting.md", "## Authentication fails");
+                var requests = new Runbook("troubleshooting.md", "## Requests fail or are slow");
                 var elections = new Runbook("troubleshooting.md", "## Elections are frequent or slow")) {
             Shell.run("curl -s --noproxy '*' -H 'api-key: wrong' " + endpoint(0) + "/collections");
             assertThat(clients.runNext(this::localize)).contains("grape_sessions ", "grape_replies_dropped_total");
+            assertThat(requests.runNext(this::localize)).contains("route=\"GET /collections\",status=\"401\"");
             assertThat(elections.runNext(this::localize)).contains("sync_seconds_bucket", "leader_changes_total");
             assertThat(keys.runNext(this::localize)).contains("GET /collections");
             assertThat(keys.runNext(this::localize)).contains("operator");

@@ -8,6 +8,12 @@ import io.grape.platform.testing.Wait;
 import io.grape.transport.tls.DevelopmentCa;
 import io.grape.transport.tls.TlsContext;
 import io.grape.transport.tls.TlsFiles;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.qdrant.client.QueryFactory;
+import io.qdrant.client.grpc.Points;
+import io.qdrant.client.grpc.PointsGrpc;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -134,9 +140,11 @@ class HttpConnectionsTest {
     void readIsCancelledWhenItsClientHangsUp(boolean hasTls) throws Exception {
         start(hasTls);
         double before = cluster.metric("grape_api_requests_total", "status=\"499\"");
+        double cancelled = cluster.metric("grape_queries_cancelled_total");
         startSlowBatch(300).close();
 
         Wait.until("the request to end", () -> cluster.metric("grape_api_requests_total", "status=\"499\"") > before);
+        Wait.until("a worker to stop", () -> cluster.metric("grape_queries_cancelled_total") > cancelled);
         Wait.until("the workers to be free", () -> cluster.metric("grape_queries_pending") == 0);
     }
 
@@ -153,6 +161,32 @@ class HttpConnectionsTest {
                 .startsWith("HTTP/1.1 200")
                 .contains("\"score\"")
                 .endsWith("healthz check passed");
+    }
+
+    @Test
+    void grpcBatchIsCancelledWhenItsClientHangsUp() throws Exception {
+        start(false);
+        ManagedChannel channel = Grpc.newChannelBuilderForAddress(
+                        "127.0.0.1", gateway.grpcPort(), InsecureChannelCredentials.create())
+                .build();
+        Points.QueryPoints search = Points.QueryPoints.newBuilder()
+                .setCollectionName("slow")
+                .setQuery(QueryFactory.nearest(
+                        Collections.nCopies(1000, new float[] {2, 1}).toArray(float[][]::new)))
+                .build();
+        double before = cluster.metric("grape_queries_cancelled_total");
+        var _ = PointsGrpc.newFutureStub(channel)
+                .queryBatch(Points.QueryBatchPoints.newBuilder()
+                        .setCollectionName("slow")
+                        .addAllQueryPoints(Collections.nCopies(100, search))
+                        .build());
+        Wait.until("the batch to run", () -> cluster.metric("grape_queries_pending") > 0);
+        channel.shutdownNow();
+
+        Wait.until("a worker to stop", () -> cluster.metric("grape_queries_cancelled_total") > before);
+        Wait.until("the workers to be free", () -> cluster.metric("grape_queries_pending") == 0);
+        assertThat(cluster.metric("grape_api_requests_total", "QueryBatch", "CANCELLED"))
+                .isEqualTo(1);
     }
 
     @Test
