@@ -39,7 +39,9 @@ public record GatewaySettings(
      */
     public record Limits(
             int maxBodyBytes, int maxRequests, int maxConnections, long memoryBytes, Duration clientTimeout) {
-        private static final long IDLE_CONNECTION_BYTES = 16 << 10;
+        /** An idle connection takes 3 to 8 KiB of heap in plain text, and up to 40 KiB with TLS. */
+        private static final long IDLE_CONNECTION_BYTES = 32 << 10;
+
         private static final long MIN_RESERVED_DESCRIPTORS = 512;
 
         /** Returns the limits for this JVM's heap and descriptor limit. */
