@@ -58,6 +58,10 @@ public final class Simulation {
         if (SimCluster.hasLeases(seed)) {
             baseScript = baseScript.without(fault -> fault instanceof Fault.ClockJump);
         }
+        if (config.nodes() - config.placement().leaves() < 2) {
+            // A node that starts without peers must believe its clock.
+            baseScript = baseScript.without(fault -> fault instanceof Fault.WallClockOffset);
+        }
         FaultScript script = config.placement().isEnabled() ? withPlacement(seed, baseScript) : baseScript;
         return config.migrations() == 0 ? script : withMigrations(seed, script);
     }

@@ -61,7 +61,7 @@ final class RetentionChecker {
                     Violation.Invariant.DROP_IS_RETAINED,
                     "collection " + removed.id() + " was removed "
                             + (drop == null ? "without a retention" : "before " + drop.keptUntil())
-                            + "; the latest time on two nodes was " + Instant.ofEpochMilli(clocks.supportedTimeMs()));
+                            + "; the latest supported time was " + Instant.ofEpochMilli(clocks.supportedTimeMs()));
         }
         removals++;
     }

@@ -46,9 +46,10 @@ public final class WallClocks {
         lowestOffsetsMs[nodeId] = Math.min(lowestOffsetsMs[nodeId], offsetMs);
     }
 
-    /** Returns the latest time that two nodes have read. Nothing with a later deadline may have been deleted. */
+    /** Returns the latest time that is right, or that two nodes have read. Nothing with a later deadline may have been deleted. */
     public long supportedTimeMs() {
-        return -secondLowest(LongStream.of(latestReadingsMs).map(timeMs -> -timeMs));
+        long secondLatestMs = -secondLowest(LongStream.of(latestReadingsMs).map(timeMs -> -timeMs));
+        return Math.max(secondLatestMs, trueTimeMs() + MAX_INITIAL_OFFSET_MS);
     }
 
     /** Returns the earliest time that two clocks could show now, given how far they have been behind. */
