@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,23 +48,34 @@ class WallClockSystemTest {
 
                     offsets.put(nodeId, OFFSET);
                     awaitReason(client, "the clock of node " + nodeId + " is 72h ahead");
-                    GrapeNode peer = nodes.node(nodeId % NODES.size() + 1);
                     String series = "grape_clock_offset_seconds{peer=\"" + nodeId + "\"} 259";
-                    Wait.until(
-                            series,
-                            () -> peer.statusPages().get("/metrics", "").body().contains(series));
+                    awaitPeers(nodes, nodeId, metrics -> metrics.contains(series));
                     // Its deletion shows that expiry has run with the wrong clock.
                     write(points, 2, Duration.ofMinutes(-1));
                     Wait.until(
                             "the expired point to go",
                             () -> points.count(Filter.hasId(2)).points() == 0);
                     assertThat(points.count().points()).isOne();
+                    // Until its next report, this clock would count as a second wrong one.
                     offsets.clear();
+                    awaitPeers(nodes, nodeId, metrics -> !metrics.contains(series));
                 }
                 Wait.until("green", () -> client.admin().status().health() == ClusterHealth.GREEN);
                 assertThat(client.listDroppedCollections()).hasSize(NODES.size());
             }
         }
+    }
+
+    private static void awaitPeers(TestNodes nodes, int nodeId, Predicate<String> hasMetrics) {
+        Wait.until(
+                "the peers of node " + nodeId + " to see its clock",
+                () -> NODES.stream()
+                        .filter(peer -> peer != nodeId)
+                        .map(peer -> nodes.node(peer)
+                                .statusPages()
+                                .get("/metrics", "")
+                                .body())
+                        .allMatch(hasMetrics));
     }
 
     private long timeOf(int nodeId) {
