@@ -2,9 +2,8 @@ package io.grape.gateway.core;
 
 import io.grape.codecs.Principal;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
@@ -30,7 +29,7 @@ public final class SnapshotJobs implements AutoCloseable {
             new ArrayBlockingQueue<>(MAX_WAITING_JOBS),
             Thread.ofPlatform().name("grape-collection-snapshot").daemon().factory());
 
-    private final Map<Future<?>, List<String>> scopesByJob = new HashMap<>();
+    private final IdentityHashMap<Future<?>, List<String>> scopesByJob = new IdentityHashMap<>();
 
     SnapshotJobs() {}
 
