@@ -23,8 +23,8 @@ record SimFaults(
     static final SimFaults WIPES = new SimFaults(30, 20, 8, 4, 4, 5, 0, 30, 0);
     /** Like {@link #ADMIN_HEAVY}, with frequent and mostly false reports that the leader has stopped. */
     static final SimFaults FALSE_ALARMS = new SimFaults(20, 20, 8, 2, 3, 5, 40, 0, 80);
-    /** Like {@link #FALSE_ALARMS}, with so many partitions that leaders are often cut off while their lease lasts. */
-    static final SimFaults FALSE_ALARMS_AND_PARTITIONS = new SimFaults(20, 20, 8, 2, 30, 5, 40, 0, 200);
+    /** Leaders are often cut off and reported as stopped while their lease lasts. No transfer revokes the lease first. */
+    static final SimFaults FALSE_ALARMS_AND_PARTITIONS = new SimFaults(10, 10, 3, 0, 40, 2, 0, 0, 400);
     /** Frequent crashes and slow disks. */
     static final SimFaults CRASH_HEAVY = new SimFaults(40, 20, 6, 40, 20, 30, 0);
 }
