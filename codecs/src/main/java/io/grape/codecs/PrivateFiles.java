@@ -29,6 +29,9 @@ public final class PrivateFiles {
     /** The mode of a private file. */
     public static final String FILE = "rw-------";
 
+    /** The mode of a file that holds no secret. */
+    private static final String PUBLIC_FILE = "rw-r--r--";
+
     private static final int STICKY_BIT = 0x200;
 
     private PrivateFiles() {}
@@ -88,18 +91,18 @@ public final class PrivateFiles {
     }
 
     /**
-     * Atomically creates or replaces a private file, or the target of a link. Whoever was meant to read the old file can read
-     * the new one: it keeps the owner, and a group that was the only other reader.
+     * Atomically creates or replaces a private file. A link is replaced, not followed. Whoever was meant to read the old file can
+     * read the new one: it keeps the owner, and a group that was the only other reader. A file of root that everybody could read
+     * stays so, because a service may have had no other right to it.
      *
      * @throws IOException also if this user may not give the file to that owner; the old file then stays
      */
     public static Path replace(Path file, String text) throws IOException {
-        boolean exists = Files.exists(file);
-        Path target = exists ? file.toRealPath() : file.toAbsolutePath();
+        Path target = file.toAbsolutePath();
         Path temporary = Files.createTempFile(target.resolveSibling(""), ".grape", ".tmp", mode(file, FILE));
         try {
             Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC, NOFOLLOW_LINKS);
-            if (exists && hasModes(file)) {
+            if (Files.isRegularFile(target, NOFOLLOW_LINKS) && hasModes(file)) {
                 copyReaders(Files.readAttributes(target, PosixFileAttributes.class), temporary);
             }
             return Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
@@ -108,11 +111,23 @@ public final class PrivateFiles {
         }
     }
 
+    /** Atomically creates or replaces a file that every user may read, whatever the umask. */
+    public static Path publish(Path file, String text) throws IOException {
+        Path written = replace(file, text);
+        if (hasModes(written)) {
+            Files.getFileAttributeView(written, PosixFileAttributeView.class, NOFOLLOW_LINKS)
+                    .setPermissions(PosixFilePermissions.fromString(PUBLIC_FILE));
+        }
+        return written;
+    }
+
     private static void copyReaders(PosixFileAttributes old, Path file) throws IOException {
         PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class, NOFOLLOW_LINKS);
         boolean isForGroup =
                 old.permissions().contains(GROUP_READ) && !old.permissions().contains(OTHERS_READ);
-        if (isForGroup || !view.getOwner().equals(old.owner())) {
+        if (old.permissions().contains(OTHERS_READ) && old.owner().getName().equals("root")) {
+            view.setPermissions(PosixFilePermissions.fromString(PUBLIC_FILE));
+        } else if (isForGroup || !view.getOwner().equals(old.owner())) {
             view.setGroup(old.group());
             view.setPermissions(PosixFilePermissions.fromString(isForGroup ? "rw-r-----" : FILE));
             view.setOwner(old.owner());

@@ -1,6 +1,7 @@
 package io.grape.codecs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,15 +31,36 @@ class PrivateFilesTest {
             Files.setAttribute(file, "unix:gid", NOBODY);
         }
         Map<String, Object> owners = Files.readAttributes(file, "unix:uid,gid");
-        Path link = Files.createSymbolicLink(directory.resolve("link"), file);
-
-        PrivateFiles.replace(link, "new");
+        PrivateFiles.replace(file, "new");
 
         assertThat(file).hasContent("new");
         assertThat(Files.readAttributes(file, "unix:uid,gid")).isEqualTo(owners);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo(after);
-        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("keys", "link");
+        assertThat(directory.toFile().list()).containsExactly("keys");
+    }
+
+    @Test
+    void openFileOfRootStaysReadableForTheService() throws IOException {
+        Path file = PrivateFiles.publish(directory.resolve("keys"), "old");
+        assumeTrue(Files.getAttribute(file, "unix:uid").equals(0));
+
+        PrivateFiles.replace(file, "new");
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-r--r--");
+    }
+
+    @Test
+    void linkDoesNotRedirectASecret() throws IOException {
+        Path victim = PrivateFiles.publish(directory.resolve("victim"), "old");
+        Path link = Files.createSymbolicLink(directory.resolve("node.key"), victim);
+
+        PrivateFiles.replace(link, "secret");
+
+        assertThat(victim).hasContent("old");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(link)))
+                .isEqualTo(PrivateFiles.FILE);
     }
 
     @Test

@@ -209,11 +209,9 @@ public final class DevelopmentCa {
     private static TlsFiles save(Path directory, String name, KeyPair keys, byte[] certificate) throws IOException {
         Path key = directory.resolve(name + ".key");
         Path pem = directory.resolve(name + ".pem");
-        if (!Files.exists(pem)) {
-            Files.createFile(pem, PrivateFiles.mode(pem, "rw-r--r--"));
-        }
         PrivateFiles.replace(key, pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
-        return new TlsFiles(directory.resolve("ca.pem"), Files.writeString(pem, pem("CERTIFICATE", certificate)), key);
+        PrivateFiles.publish(pem, pem("CERTIFICATE", certificate));
+        return new TlsFiles(directory.resolve("ca.pem"), pem, key);
     }
 
     private static String pem(String label, byte[] der) {

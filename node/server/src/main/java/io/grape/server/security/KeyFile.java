@@ -122,6 +122,7 @@ public final class KeyFile {
             entries.add(item);
         }
         String text = new Dump(DumpSettings.builder().build()).dumpToString(Map.of("keys", entries));
-        DurableFile.syncDirectory(PrivateFiles.replace(file, text).resolveSibling(""));
+        Path target = Files.exists(file) ? file.toRealPath() : file;
+        DurableFile.syncDirectory(PrivateFiles.replace(target, text).resolveSibling(""));
     }
 }
