@@ -164,6 +164,25 @@ class HttpConnectionsTest {
     }
 
     @Test
+    void bodiesThatWaitForTheirBudgetLeaveRoomForSmallRequests() throws Exception {
+        GatewaySettings.Limits limits = new GatewaySettings.Limits(8 << 20, 8, 32, 16 << 20, Duration.ofHours(1));
+        gateway = Gateway.start(GatewaySettings.loopback().withLimits(limits), cluster.host(0));
+        opened.add(gateway);
+        double before = cluster.metric("grape_api_requests_total", "status=\"429\"");
+        String stalled =
+                "POST /collections/slow/points/count HTTP/1.1\r\nHost: localhost\r\nContent-Length: 8000000\r\n\r\n";
+        for (int i = 0; i < 20; i++) {
+            open(stalled + " ".repeat(40_000));
+        }
+        Wait.until(
+                "a body to be rejected", () -> cluster.metric("grape_api_requests_total", "status=\"429\"") > before);
+
+        Wait.until(
+                "a small request to succeed",
+                () -> readAll(open(PROBE.replace("/livez", "/collections"))).startsWith("HTTP/1.1 200"));
+    }
+
+    @Test
     void grpcBatchIsCancelledWhenItsClientHangsUp() throws Exception {
         start(false);
         ManagedChannel channel = Grpc.newChannelBuilderForAddress(

@@ -46,13 +46,17 @@ public final class ConnectionLimit {
         return new Slot(close);
     }
 
+    /** Returns the number of connections that may wait for the node. */
+    public int maxExecuting() {
+        return Math.clamp(maxConnections / 2, 1, MAX_BUSY);
+    }
+
     /** Throws an {@link ApiException} with 429 if too many connections wait for the node. */
     public synchronized void checkCapacity() {
-        int maxExecuting = Math.clamp(maxConnections / 2, 1, MAX_BUSY);
-        if (executing.size() > maxExecuting) {
+        if (executing.size() > maxExecuting()) {
             throw new ApiException(
                     429,
-                    "Rate limiting exceeded: more than " + maxExecuting
+                    "Rate limiting exceeded: more than " + maxExecuting()
                             + " connections have a request in progress; retry later, or use fewer connections");
         }
     }

@@ -270,7 +270,10 @@ final class Dispatcher extends Handler.Abstract {
             slowClients.suspend(connection);
             backend.connections().checkCapacity();
             if (hasMore) {
-                text.reserve(request.getLength(), clientTimeout);
+                // Stalled uploads must not use up the connections that may execute.
+                boolean mayWait =
+                        bufferBytes.getQueueLength() < backend.connections().maxExecuting() / 2;
+                text.reserve(request.getLength(), mayWait ? clientTimeout : Duration.ZERO);
                 slowClients.start(connection, State.TRANSFERRING);
                 while (text.readChunk(in, maxBodyBytes)) {
                     slowClients.onTransferred(connection, JsonBody.CHUNK_BYTES);
