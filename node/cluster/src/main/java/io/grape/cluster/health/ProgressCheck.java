@@ -54,7 +54,7 @@ final class ProgressCheck {
         List<Problem> problems = new ArrayList<>();
         for (int sender : links.blockedSenders()) {
             String message = "node " + groups.nodeId() + " receives the heartbeats of node " + sender
-                    + " but not its data, so the path between them probably drops long datagrams. Raise its MTU to 1280,"
+                    + " but not its data, so the path between them is far too slow or drops long datagrams. Raise its MTU to 1280,"
                     + " or start nodes and clients with the JVM option -Daeron.mtu.length=N, where N is a multiple of"
                     + " 32 and at least 48 below the path's MTU";
             problems.add(Problem.of(Kind.SMALL_MTU, Problem.ALL, Problem.ALL, false, message));

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.function.ToLongFunction;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
@@ -44,6 +45,7 @@ public final class ClusterClock implements ReportPart {
     private final int nodeId;
     private final NanoClock clock;
     private final EpochClock wallClock;
+    private final IntPredicate isVoter;
     private volatile List<PeerClock> peers = List.of();
     private volatile boolean isStarted;
 
@@ -70,8 +72,13 @@ public final class ClusterClock implements ReportPart {
         }
     }
 
-    /** Creates the clock of a node, which has no time until it learns its peers. */
-    public ClusterClock(int nodeId, NanoClock clock, EpochClock wallClock) {
+    /**
+     * Creates the clock of a node, which has no time until it learns its peers.
+     *
+     * @param isVoter tells which peers count although they are silent, unlike one that was added but never started; thread-safe
+     */
+    public ClusterClock(int nodeId, NanoClock clock, EpochClock wallClock, IntPredicate isVoter) {
+        this.isVoter = isVoter;
         this.nodeId = nodeId;
         this.clock = clock;
         this.wallClock = wallClock;
@@ -92,7 +99,7 @@ public final class ClusterClock implements ReportPart {
         long wallMs = wallClock.time();
         report.wallClockMs(wallMs);
         long originMs = wallMs - monotonicMs();
-        if (!isStarted || !peers.isEmpty()) {
+        if (!isStarted || countedPeers() > 0) {
             expectedOriginMs = originMs;
             lastDriftNs = nowNs;
             isStarted = true;
@@ -138,7 +145,17 @@ public final class ClusterClock implements ReportPart {
 
     /** At least two clocks must agree, also on a node without peers. */
     private int majority() {
-        return Math.max(2, (peers.size() + 1) / 2 + 1);
+        return Math.max(2, (countedPeers() + 1) / 2 + 1);
+    }
+
+    private int countedPeers() {
+        List<PeerClock> current = peers;
+        int count = 0;
+        for (int i = 0; i < current.size(); i++) {
+            PeerClock peer = current.get(i);
+            count += peer.isCurrent(clock.nanoTime()) || isVoter.test(peer.nodeId) ? 1 : 0;
+        }
+        return count;
     }
 
     private long[] sortedTimes(ToLongFunction<PeerClock> timeOf) {
@@ -147,7 +164,7 @@ public final class ClusterClock implements ReportPart {
         long[] times = new long[current.size() + 2];
         int count = 0;
         times[count++] = wallClock.time();
-        if (isStarted && current.isEmpty()) {
+        if (isStarted && countedPeers() == 0) {
             times[count++] = expectedOriginMs + monotonicMs();
         }
         for (PeerClock peer : current) {
@@ -174,7 +191,7 @@ public final class ClusterClock implements ReportPart {
     public Map<Integer, Long> offsetsMs() {
         List<PeerClock> current = peers;
         Map<Integer, Long> offsets = new TreeMap<>();
-        if (isStarted && current.isEmpty()) {
+        if (isStarted && countedPeers() == 0) {
             offsets.put(nodeId, expectedOriginMs + monotonicMs() - wallClock.time());
         }
         for (PeerClock peer : current) {

@@ -131,7 +131,7 @@ class HealthMonitorTest {
                                 true,
                                 _ -> {},
                                 0),
-                        new ClusterClock(nodeId, () -> nowNs, () -> 1)),
+                        new ClusterClock(nodeId, () -> nowNs, () -> 1, _ -> true)),
                 _ -> false,
                 DiskSpaceMonitor.UNLIMITED,
                 NodeLimits.defaults());

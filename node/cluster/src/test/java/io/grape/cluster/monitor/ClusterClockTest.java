@@ -70,6 +70,19 @@ class ClusterClockTest {
     }
 
     @Test
+    void memberThatNeverStartedDoesNotStopTheTime() {
+        nodes = new ComparedNodes(2, false);
+        nodes.get(1).isVoter = false;
+        nodes.get(1).isStoppedAt = _ -> true;
+        nodes.run(1_000);
+        assertTrueTime(nodes.get(0));
+
+        nodes.get(0).offsetMs = 3 * DAY_MS;
+        nodes.run(1_000);
+        assertNothingEarly(nodes.get(0));
+    }
+
+    @Test
     void peersOfAnEarlierReleaseDoNotStopExpiry() {
         nodes.get(1).isOldRelease = true;
         nodes.get(2).isOldRelease = true;

@@ -31,12 +31,14 @@ final class ComparedNodes {
         long offsetMs;
         long syncMs;
         boolean isOldRelease;
+        boolean isVoter = true;
         LongPredicate isStoppedAt = _ -> false;
         private long durable;
         private long syncStartMs;
 
         private Node(int id, List<MemberConfig> members, boolean isNew) {
-            clock = new ClusterClock(id, () -> nowMs * MS, () -> trueTimeMs() + offsetMs);
+            clock = new ClusterClock(
+                    id, () -> nowMs * MS, () -> trueTimeMs() + offsetMs, peer -> nodes.get(peer).isVoter);
             var sampler = new WaitSampler(List.of(new WaitSampler.SyncProgress(() -> durable + 1, () -> durable)), 0);
             detector = new SlowNodeDetector(id, sampler, SlowNodeDetector.Timing.DEFAULT, isNew, _ -> {}, 0);
             PeerSender sender = (to, frame, _, length) -> {

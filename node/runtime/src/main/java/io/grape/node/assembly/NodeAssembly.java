@@ -280,7 +280,7 @@ public final class NodeAssembly {
                 this::avoidSlowNodes,
                 clock.nanoTime());
         var clusterClock =
-                new ClusterClock(settings.nodeId(), clock, ports.resources().wallClock());
+                new ClusterClock(settings.nodeId(), clock, ports.resources().wallClock(), this::mayBeVoter);
         var links = new LinkMonitor(
                 settings.nodeId(),
                 nodes::members,
@@ -290,6 +290,11 @@ public final class NodeAssembly {
                 settings.timing().electionTimeoutNs(),
                 clock.nanoTime());
         return new PeerComparisons(links, slowNodes, clusterClock);
+    }
+
+    private boolean mayBeVoter(int nodeId) {
+        List<Integer> voters = groups.members(HostedGroups.METADATA);
+        return voters.isEmpty() || voters.contains(nodeId);
     }
 
     private InboundAgent newIngress(
