@@ -26,7 +26,7 @@ public record Principal(String name, Role role, List<String> collections) {
     /** With a collection's name appended, names the copy that a scoped key loads to recover it. */
     public static final String SCOPED_STAGING_PREFIX = STAGING_PREFIX + "@";
 
-    /** A cluster often serves one application, so a scope's storage counts towards its share at 1 / this. */
+    /** A cluster often serves one application, so a scope may use this many times the storage that it leaves free. */
     public static final int STORAGE_SHARE_DIVISOR = 8;
 
     /** Copies the scope. */

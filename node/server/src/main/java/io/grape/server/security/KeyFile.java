@@ -21,6 +21,7 @@ import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 
 /**
  * Reads and writes the API key file, a YAML list of {name, role, collections, salt, hash} entries with owner-only permissions. The
@@ -48,9 +49,14 @@ public final class KeyFile {
                     "key file " + file + " does not exist; create it with `grape keys add`",
                     ex);
         } catch (IOException | RuntimeException | StackOverflowError ex) {
-            // The YAML parser does not wrap every failure in its own exception type.
-            throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "cannot read key file " + file + ": " + IoErrors.reason(ex), ex);
+            // The YAML parser does not wrap every failure in its own exception type. Its message quotes the file.
+            String reason = ex instanceof MarkedYamlEngineException syntax
+                    ? "invalid YAML"
+                            + syntax.getProblemMark()
+                                    .map(mark -> " in line " + (mark.getLine() + 1))
+                                    .orElse("")
+                    : IoErrors.reason(ex);
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "cannot read key file " + file + ": " + reason);
         }
         if (!(document instanceof Map<?, ?> map) || !(map.get("keys") instanceof List<?> entries)) {
             throw invalid(file, "expected a top-level 'keys' list");

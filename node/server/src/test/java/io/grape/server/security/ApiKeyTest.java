@@ -184,6 +184,13 @@ class ApiKeyTest {
     }
 
     @Test
+    void syntaxErrorDoesNotQuoteTheKeyFile() throws IOException {
+        Path file = Files.writeString(directory.resolve("keys.yaml"), "keys:\n- {hash: c0ffee: }}");
+
+        assertThatThrownBy(() -> KeyFile.read(file)).hasMessageEndingWith("invalid YAML in line 2");
+    }
+
+    @Test
     void missingKeyFileErrorSuggestsCommand() {
         assertThatThrownBy(() -> KeyFile.read(directory.resolve("none.yaml")))
                 .isInstanceOf(GrapeException.class)

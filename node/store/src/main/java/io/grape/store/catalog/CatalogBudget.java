@@ -42,7 +42,7 @@ enum CatalogBudget {
     GrapeException exceeded(Principal scope, long held, long free) {
         return new GrapeException(
                 ErrorCode.COLLECTION_LIMIT,
-                "the scope " + scope.collections() + " may use as much as it leaves free, but would use " + held
-                        + " and leave " + Math.max(0, free) + " " + unitAndRemedy);
+                "the scope " + scope.collections() + " may use half of what other keys leave, but would use " + held
+                        + " of the remaining " + Math.max(0, held + free) + " " + unitAndRemedy);
     }
 }
