@@ -203,6 +203,7 @@ final class NodeBuilder {
                                 journals.all().getLast().config().segmentBytes()),
                 new ForegroundLatency(telemetry.requests()),
                 threads::withRole,
+                threads::ingressParkNs,
                 threads.startExecutor("admission", admissionCycles),
                 new SecureRandom().nextLong(1, Long.MAX_VALUE),
                 new NodeResources(

@@ -293,6 +293,11 @@ final class NodeThreads {
         return tasks::add;
     }
 
+    /** Returns the timeout of the latest park of the ingress thread, which alone may call this. */
+    long ingressParkNs() {
+        return ingress.lastTimeoutNs();
+    }
+
     /** Returns the started threads of a role, such as {@code apply}. Thread-safe. */
     List<Thread> withRole(String role) {
         return started.entrySet().stream()

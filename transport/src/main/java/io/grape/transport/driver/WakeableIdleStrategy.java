@@ -68,6 +68,7 @@ public final class WakeableIdleStrategy implements IdleStrategy {
     private long windowStartNs;
     private boolean isParkAnnounced;
     private long parkNs = MIN_PARK_NS;
+    private long lastTimeoutNs;
 
     /**
      * @param mode {@code BACKOFF} parks until woken; other modes use their standard strategy
@@ -258,7 +259,14 @@ public final class WakeableIdleStrategy implements IdleStrategy {
         } else {
             parkedNs.addAndGet(timeoutNs);
         }
-        return Math.min(timeoutNs, parkLimitNs);
+        lastTimeoutNs = Math.min(timeoutNs, parkLimitNs);
+        return lastTimeoutNs;
+    }
+
+    /** Returns the longest time that the latest park was meant to take. Idling thread only. */
+    @HotPath
+    public long lastTimeoutNs() {
+        return lastTimeoutNs;
     }
 
     @HotPath

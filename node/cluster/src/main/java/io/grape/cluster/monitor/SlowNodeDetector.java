@@ -175,7 +175,11 @@ public final class SlowNodeDetector implements ReportPart, PeriodicTask {
         } else {
             peerWaitsNs.put(report.sourceNodeId(), Math.min(report.waitNs(), UNKNOWN - 1));
         }
-        setSlow(report.sourceNodeId(), report.isSlow() == BooleanType.TRUE);
+        // A peer that only waits for its verdict to end is a better replica than a node that is slow now.
+        boolean isFaster = cause != null
+                && peakWaitNs >= MIN_WAIT_NS
+                && peerWaitsNs.get(report.sourceNodeId()) < peakWaitNs / MIN_RATIO;
+        setSlow(report.sourceNodeId(), report.isSlow() == BooleanType.TRUE && !isFaster);
     }
 
     private void setSlow(int id, boolean isSlow) {

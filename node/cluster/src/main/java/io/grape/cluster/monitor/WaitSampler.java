@@ -17,12 +17,17 @@ import java.util.function.LongSupplier;
 public final class WaitSampler {
     private static final long SAMPLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** The ingress thread of a node with peers parks for at most 100 ms, so a longer gap is a pause. */
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(130);
+    /** A gap between samples is a pause if it exceeds the thread's park by this much. */
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(40);
 
+    /** A request needs the process twice, to ask the peers and to receive their answers. Above this, it meets two pauses. */
+    private static final double MOSTLY_STOPPED = 0.7;
+
+    private final LongSupplier parkNs;
     private final List<SyncProgress> journals;
     private long intervalStartNs;
     private long lastSampleNs;
+    private long pausedNs;
     private double pauseArea;
     private double syncArea;
     private boolean isDiskWorse;
@@ -51,8 +56,9 @@ public final class WaitSampler {
         }
     }
 
-    /** Creates a sampler, whose first interval starts now. */
-    public WaitSampler(List<SyncProgress> journals, long nowNs) {
+    /** Creates a sampler, whose first interval starts now. {@code parkNs} gives the timeout of the thread's latest park. */
+    public WaitSampler(List<SyncProgress> journals, LongSupplier parkNs, long nowNs) {
+        this.parkNs = parkNs;
         this.journals = List.copyOf(journals);
         this.intervalStartNs = nowNs;
         this.lastSampleNs = nowNs;
@@ -66,7 +72,8 @@ public final class WaitSampler {
             return;
         }
         lastSampleNs = nowNs;
-        if (elapsedNs > PAUSE_NS) {
+        if (elapsedNs > parkNs.getAsLong() + PAUSE_NS) {
+            pausedNs += elapsedNs;
             pauseArea += (double) elapsedNs * elapsedNs / 2;
             return;
         }
@@ -80,9 +87,12 @@ public final class WaitSampler {
     /** Returns the mean wait since the previous call, and starts the next interval. */
     long endInterval(long nowNs) {
         sample(nowNs);
-        long meanNs = (long) ((pauseArea + syncArea) / Math.max(1, nowNs - intervalStartNs));
+        long intervalNs = Math.max(1, nowNs - intervalStartNs);
+        int pausesPerRequest = pausedNs > MOSTLY_STOPPED * intervalNs ? 2 : 1;
+        long meanNs = (long) ((pausesPerRequest * pauseArea + syncArea) / intervalNs);
         isDiskWorse = syncArea > pauseArea;
         intervalStartNs = nowNs;
+        pausedNs = 0;
         pauseArea = 0;
         syncArea = 0;
         return meanNs;

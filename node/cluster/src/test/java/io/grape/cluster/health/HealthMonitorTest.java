@@ -126,7 +126,7 @@ class HealthMonitorTest {
                         new LinkMonitor(nodeId, List::of, nowhere, _ -> {}, List.of(), TimeUnit.SECONDS.toNanos(1), 0),
                         new SlowNodeDetector(
                                 nodeId,
-                                new WaitSampler(List.of(), 0),
+                                new WaitSampler(List.of(), () -> 0, 0),
                                 SlowNodeDetector.Timing.DEFAULT,
                                 true,
                                 _ -> {},

@@ -30,6 +30,7 @@ final class ComparedNodes {
         final LinkMonitor links;
         long offsetMs;
         long syncMs;
+        long parkMs = 1;
         boolean isOldRelease;
         boolean isVoter = true;
         LongPredicate isStoppedAt = _ -> false;
@@ -39,7 +40,8 @@ final class ComparedNodes {
         private Node(int id, List<MemberConfig> members, boolean isNew) {
             clock = new ClusterClock(
                     id, () -> nowMs * MS, () -> trueTimeMs() + offsetMs, peer -> nodes.get(peer).isVoter);
-            var sampler = new WaitSampler(List.of(new WaitSampler.SyncProgress(() -> durable + 1, () -> durable)), 0);
+            var sampler = new WaitSampler(
+                    List.of(new WaitSampler.SyncProgress(() -> durable + 1, () -> durable)), () -> parkMs * MS, 0);
             detector = new SlowNodeDetector(id, sampler, SlowNodeDetector.Timing.DEFAULT, isNew, _ -> {}, 0);
             PeerSender sender = (to, frame, _, length) -> {
                 assertThat(FrameValidator.validate(frame, 0, length)).isEqualTo(ErrorCode.OK);

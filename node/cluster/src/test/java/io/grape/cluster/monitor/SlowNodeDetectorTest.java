@@ -27,7 +27,7 @@ class SlowNodeDetectorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"320, 370", "200, 250", "160, 200", "900, 1000", "3000, 3100"})
+    @CsvSource({"320, 370", "200, 250", "160, 200", "110, 120", "90, 100", "900, 1000", "3000, 3100"})
     void everyNodeLearnsOfAProcessThatRunsPartOfTheTime(long stoppedMs, long periodMs) {
         nodes.get(2).isStoppedAt = nowMs -> nowMs % periodMs < stoppedMs;
         nodes.run(Math.max(6_000, 4 * periodMs));
@@ -71,6 +71,27 @@ class SlowNodeDetectorTest {
             nodes.get(id).isStoppedAt = nowMs -> (nowMs + phaseMs) % 370 < 320;
         }
         assertNobodyIsSlowFor(60_000);
+    }
+
+    @Test
+    void slowNodeDoesNotAvoidAPeerThatHasJustRecovered() {
+        nodes.get(0).syncMs = 2_000;
+        nodes.run(10_000);
+        nodes.get(0).syncMs = 0;
+        nodes.run(5_000);
+        nodes.get(1).syncMs = 2_000;
+        nodes.run(6_000);
+
+        assertThat(nodes.get(1).detector.slowNodes()).containsExactly(1);
+        assertThat(nodes.get(2).detector.slowNodes()).containsExactlyInAnyOrder(0, 1);
+    }
+
+    @Test
+    void longParksOfAnIdleNodeAreNotPauses() {
+        nodes.get(0).parkMs = 100;
+        nodes.get(0).isStoppedAt = nowMs -> nowMs % 110 != 0;
+
+        assertNobodyIsSlowFor(30_000);
     }
 
     @Test

@@ -90,6 +90,7 @@ public final class NodeAssembly {
      * @param journalFull supplies the error message for a journal that has no disk space
      * @param latency latency of client requests
      * @param threads returns the started threads of a role
+     * @param ingressParkNs the timeout of the latest park of the ingress thread
      * @param admission validates updates for the ingress thread, one at a time
      * @param candidateUid a positive random number, which becomes the UID of a cluster that has none
      * @param resources the clocks, and the state of the machine
@@ -103,6 +104,7 @@ public final class NodeAssembly {
             Supplier<String> journalFull,
             RequestLatency latency,
             Function<String, List<Thread>> threads,
+            LongSupplier ingressParkNs,
             Executor admission,
             long candidateUid,
             NodeResources resources) {}
@@ -274,7 +276,7 @@ public final class NodeAssembly {
                 .toList();
         var slowNodes = new SlowNodeDetector(
                 settings.nodeId(),
-                new WaitSampler(syncs, clock.nanoTime()),
+                new WaitSampler(syncs, ports.ingressParkNs(), clock.nanoTime()),
                 settings.slowNodes(),
                 groups.metadata().status().lastIndex() == 0,
                 this::avoidSlowNodes,

@@ -59,7 +59,7 @@ public class MetricsPageTest {
         new IntegrityMetrics(List::of, List::of, () -> 0, () -> 0).register(registrar);
         new CheckpointMetrics(List::of).register(registrar);
         var slowNodes = new SlowNodeDetector(
-                1, new WaitSampler(List.of(), 0), SlowNodeDetector.Timing.DEFAULT, true, _ -> {}, 0);
+                1, new WaitSampler(List.of(), () -> 0, 0), SlowNodeDetector.Timing.DEFAULT, true, _ -> {}, 0);
         new PeerMetrics(slowNodes, new ClusterClock(1, () -> 0, () -> 0, _ -> true), List::of).register(registrar);
         new HealthMetrics(() -> Health.GREEN).register(registrar);
         new ShardMetrics(new ShardView() {
