@@ -11,8 +11,11 @@ public final class FeatureVersion {
     /** The version at the start of every log. Lower numbers belong to releases whose nodes cannot join. */
     public static final int BASELINE = 4;
 
+    /** The version of release 0.5. */
+    public static final int V5 = 5;
+
     /** The highest version that this build supports. It supports all versions from {@link #BASELINE} to this one. */
-    public static final int LATEST = BASELINE;
+    public static final int LATEST = V5;
 
     private FeatureVersion() {}
 

@@ -2,6 +2,7 @@ package io.grape.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.RemoveDroppedDecoder;
 import io.grape.model.schema.CollectionDefinition;
@@ -58,7 +59,7 @@ class DroppedCollectionReaperTest {
             collectionBytes = store.points().fileBytes();
         }
         for (int id = 1; id <= 2; id++) {
-            var editor = new CatalogEditor(replica.machine.catalog(), replica.index() + id, 2);
+            var editor = new CatalogEditor(replica.machine.catalog(), replica.index() + id, 2, FeatureVersion.BASELINE);
             editor.drop(id, new CollectionDefinition.Drop(Instant.EPOCH, Instant.ofEpochMilli(KEPT_UNTIL_MS)));
             replica.machine.setCatalog(editor.finish());
         }

@@ -365,8 +365,23 @@ class ScopeIsolationTest {
                             created.stream().map(info -> router.request().dropCollection(info, false))))
                     .isEmpty();
 
-            assertThat(own.attacker.listDroppedCollections()).hasSize(8);
+            assertThat(own.attacker.listDroppedCollections()).hasSize(12);
             own.assertVictimWorks();
+        }
+    }
+
+    @Test
+    void dropsOfAnUnscopedKeyLeavePlacesForAScope(@TempDir Path directory) {
+        try (var own = new TwoScopes(directory, "{}", this::credential)) {
+            for (int i = 0; i < 26; i++) {
+                own.admin.createCollection("other", 1, Metric.DOT).upsert(Point.of(1, new float[] {1}));
+                own.admin.dropCollection("other");
+            }
+            assertThat(own.admin.listDroppedCollections()).hasSize(16);
+
+            own.attacker.dropCollection(createWithAPoint(own, "mine-new").name());
+
+            assertThat(own.attacker.listDroppedCollections()).hasSize(1);
         }
     }
 

@@ -83,7 +83,7 @@ public final class MetadataStateMachine extends StateMachine {
     }
 
     private void removeDropped(RemoveDroppedDecoder command, long index) {
-        var editor = new CatalogEditor(catalog, index, limits().maxCollections());
+        var editor = new CatalogEditor(catalog, index, limits().maxCollections(), featureVersion());
         editor.removeDropped(command.collectionId(), command.droppedRevision());
         CatalogEntry entry = editor.finish();
         if (entry != null) {

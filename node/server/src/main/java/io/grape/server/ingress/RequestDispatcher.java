@@ -372,7 +372,7 @@ final class RequestDispatcher {
         try {
             for (CollectionDescriptor old :
                     group.state().catalogTrials().run(caller, request, group.state(), isDrained, requestNs)) {
-                if (caller.isScoped() && !DroppedCollectionReaper.proposeRemoval(Proposer.into(rings), old)) {
+                if (!DroppedCollectionReaper.proposeRemoval(Proposer.into(rings), old)) {
                     return ErrorCode.BACK_PRESSURE;
                 }
                 sessions.audit(request.sessionId()).onEviction(old.name());

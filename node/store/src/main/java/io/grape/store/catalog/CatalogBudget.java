@@ -18,10 +18,10 @@ enum CatalogBudget {
         this.unitAndRemedy = unitAndRemedy;
     }
 
-    long limit(int maxCollections) {
+    long limit(int maxCollections, int droppedPlaces) {
         return switch (this) {
             case COLLECTIONS -> maxCollections;
-            case DROPPED -> CatalogEditor.MAX_DROPPED;
+            case DROPPED -> droppedPlaces;
             case BYTES -> CatalogEditor.MAX_CATALOG_BYTES;
             case VALUES -> CatalogCost.MAX_VALUES;
         };

@@ -1,6 +1,7 @@
 package io.grape.store.catalog;
 
 import io.grape.codecs.ErrorDetails;
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
 import io.grape.codecs.PublishRequest;
@@ -48,14 +49,18 @@ public final class CatalogEditor {
     /** Maximum size of all definitions. A new group receives them in one log entry. */
     static final int MAX_CATALOG_BYTES = 8 << 20;
 
-    /** Maximum number of dropped collections that are kept. */
+    /** The number of dropped collections from which the drop of an unscoped key replaces the oldest. */
     static final int MAX_DROPPED = 16;
+
+    /** Further places for dropped collections, so that those of unscoped keys cannot keep a scope from dropping. */
+    private static final int PLACES_FOR_SCOPES = 8;
 
     private static final int MAX_SCHEMA_CHANGES = 512;
 
     private final Catalog<?> base;
     private final long revision;
     private final int maxCollections;
+    private final int featureVersion;
     private final Map<Integer, CollectionDefinition> changed = new TreeMap<>();
     private final Set<Integer> unchanged = new TreeSet<>();
     private final Map<Integer, Integer> encodedBytes = new HashMap<>();
@@ -64,8 +69,9 @@ public final class CatalogEditor {
     private int nextCollectionId;
     private int result = 1;
 
-    /** Starts a change of {@code base} by the log entry with index {@code revision}. */
-    public CatalogEditor(Catalog<?> base, long revision, int maxCollections) {
+    /** Starts a change of {@code base} by the log entry with index {@code revision}, at which the given version is active. */
+    public CatalogEditor(Catalog<?> base, long revision, int maxCollections, int featureVersion) {
+        this.featureVersion = featureVersion;
         this.base = base;
         this.revision = revision;
         this.maxCollections = maxCollections;
@@ -267,8 +273,20 @@ public final class CatalogEditor {
         return entry();
     }
 
+    /** Like {@link #finish}, but also keeps the places for scopes free. Only before the log, for an unscoped key. */
+    public void makeRoomBesideScopes() {
+        if (droppedIds.size() > Math.max(MAX_DROPPED, base.dropped().size())) {
+            evict(droppedIds.getFirst());
+        }
+        makeRoom();
+    }
+
+    private int droppedPlaces() {
+        return featureVersion < FeatureVersion.V5 ? MAX_DROPPED : MAX_DROPPED + PLACES_FOR_SCOPES;
+    }
+
     /** Removes the oldest dropped collections while a limit is exceeded. */
-    public void makeRoom() {
+    private void makeRoom() {
         while (!droppedIds.isEmpty() && exceedsLimit()) {
             evict(droppedIds.getFirst());
         }
@@ -290,7 +308,9 @@ public final class CatalogEditor {
             long before = budget.usedBy(caller, base.allIncludingDropped());
             while (true) {
                 long held = budget.usedBy(caller, after);
-                long free = budget.limit(maxCollections) - otherChanges - budget.usedBy(Principal.ANONYMOUS, after);
+                long free = budget.limit(maxCollections, droppedPlaces())
+                        - otherChanges
+                        - budget.usedBy(Principal.ANONYMOUS, after);
                 if (held <= before || !caller.exceedsShare(isDrop && budget == CatalogBudget.BYTES ? 0 : held, free)) {
                     break;
                 }
@@ -317,7 +337,7 @@ public final class CatalogEditor {
     }
 
     private boolean exceedsLimit() {
-        return droppedIds.size() > MAX_DROPPED
+        return droppedIds.size() > droppedPlaces()
                 || encodedBytes.size() > NodeLimits.MAX_COLLECTIONS
                 || totalBytes() > MAX_CATALOG_BYTES
                 || CatalogCost.excessValues(base, entry()) > 0;

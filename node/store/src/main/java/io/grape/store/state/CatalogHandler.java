@@ -167,7 +167,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             return;
         }
         CatalogEditor editor =
-                new CatalogEditor(state.catalog(), index, state.limits().maxCollections());
+                new CatalogEditor(state.catalog(), index, state.limits().maxCollections(), state.featureVersion());
         CatalogEntry entry;
         try {
             edit.applyTo(editor);

@@ -9,6 +9,7 @@ import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.catalog.CollectionDescriptor;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -21,12 +22,14 @@ public final class CatalogTrials {
     /** A proposal can be lost without notice. */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
+    private static final Set<Operation> DROPS = Set.of(Operation.DROP_COLLECTION, Operation.PUBLISH_COLLECTION);
+
     private final Map<List<String>, InFlight> byScope = new ConcurrentHashMap<>();
 
     private record InFlight(long clientId, long sequence, long sinceNs) {}
 
     /**
-     * Returns the dropped collections that must make room for a valid write. For a scoped key, remove them first.
+     * Returns the dropped collections that must make room for a valid write. Remove them first.
      *
      * @param isDrained whether the whole log has been applied
      * @throws GrapeException with {@code COLLECTION_LIMIT} or {@code BACK_PRESSURE}
@@ -34,7 +37,7 @@ public final class CatalogTrials {
     public List<? extends CollectionDescriptor> run(
             Principal caller, RequestView request, StateMachine state, boolean isDrained, long nowNs) {
         if (!CatalogHandler.OPERATIONS.contains(request.operation())
-                || !(caller.isScoped() || request.operation() == Operation.DROP_COLLECTION)) {
+                || !(caller.isScoped() || DROPS.contains(request.operation()))) {
             return List.of();
         }
         byScope.values().removeIf(change -> isDrained && nowNs - change.sinceNs() > TIMEOUT_NS);
@@ -43,12 +46,12 @@ public final class CatalogTrials {
         }
         int otherChanges = byScope.size();
         var editor = new CatalogEditor(
-                state.catalog(), state.catalogRevision() + 1, state.limits().maxCollections());
+                state.catalog(), state.catalogRevision() + 1, state.limits().maxCollections(), state.featureVersion());
         boolean isValid = tryEdit(request, editor);
         if (isValid && caller.isScoped()) {
             editor.fitShare(caller, otherChanges);
         } else if (isValid) {
-            editor.makeRoom();
+            editor.makeRoomBesideScopes();
         }
         if (caller.isScoped()) {
             // Also an invalid change, which a later one could overtake and make valid.

@@ -3,6 +3,7 @@ package io.grape.store.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionDefinition.Drop;
@@ -89,7 +90,7 @@ class DroppedCollectionsTest {
     }
 
     private void edit(Consumer<CatalogEditor> change) {
-        var editor = new CatalogEditor(catalog, catalog.revision() + 1, MAX_COLLECTIONS);
+        var editor = new CatalogEditor(catalog, catalog.revision() + 1, MAX_COLLECTIONS, FeatureVersion.BASELINE);
         change.accept(editor);
         CatalogEntry entry = editor.finish();
         editor.evicted().forEach(collection -> evicted.add(collection.name()));

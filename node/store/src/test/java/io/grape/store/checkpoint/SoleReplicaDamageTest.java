@@ -3,6 +3,7 @@ package io.grape.store.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.schema.CollectionDefinition.Drop;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.CatalogEditor;
@@ -100,7 +101,7 @@ class SoleReplicaDamageTest {
 
     private static void edit(CheckpointReplica replica, Consumer<CatalogEditor> change) {
         DataStateMachine machine = replica.machine();
-        var editor = new CatalogEditor(machine.catalog(), machine.catalogRevision() + 1, 2);
+        var editor = new CatalogEditor(machine.catalog(), machine.catalogRevision() + 1, 2, FeatureVersion.BASELINE);
         change.accept(editor);
         machine.setCatalog(editor.finish());
     }

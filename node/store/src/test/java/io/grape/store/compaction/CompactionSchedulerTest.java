@@ -3,6 +3,7 @@ package io.grape.store.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
@@ -127,7 +128,7 @@ class CompactionSchedulerTest {
 
     @Test
     void keptCollectionIsCompactedOnlyOnRequest() {
-        var editor = new CatalogEditor(machine.catalog(), 2, 1);
+        var editor = new CatalogEditor(machine.catalog(), 2, 1, FeatureVersion.BASELINE);
         editor.drop(1, new CollectionDefinition.Drop(Instant.EPOCH, Instant.EPOCH));
         machine.setCatalog(editor.finish());
         runCycles(CYCLES_PER_SECOND);
