@@ -2,6 +2,7 @@ package io.grape.codecs;
 
 import io.grape.platform.HotPath;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An authenticated caller. Immutable.
@@ -9,8 +10,13 @@ import java.util.List;
  * @param name the key name or another identifier; it is logged, so it must not be secret
  * @param role the granted role
  * @param collections the scope: names of collections, or prefixes of names followed by {@code *}
+ * @param token the further limits of a caller that presented a token, or null for an API key
  */
-public record Principal(String name, Role role, List<String> collections) {
+public record Principal(
+        String name,
+        Role role,
+        List<String> collections,
+        @Nullable Token token) {
     /** The scope that includes every collection and the cluster itself. */
     public static final List<String> UNSCOPED = List.of("*");
 
@@ -29,9 +35,17 @@ public record Principal(String name, Role role, List<String> collections) {
     /** A cluster often serves one application, so a scope may use this many times the storage that it leaves free. */
     public static final int STORAGE_SHARE_DIVISOR = 8;
 
+    /** No scope has this value, because no name has a colon. */
+    private static final List<String> ALL_TOKENS = List.of(":tokens");
+
     /** Copies the scope. */
     public Principal {
         collections = List.copyOf(collections);
+    }
+
+    /** Creates the principal of an API key. */
+    public Principal(String name, Role role, List<String> collections) {
+        this(name, role, collections, null);
     }
 
     /** Creates an unscoped principal. */
@@ -56,6 +70,25 @@ public record Principal(String name, Role role, List<String> collections) {
             return role == Role.ADMIN && matches(SCOPED_STAGING_PREFIX, collection);
         }
         return matches("", collection);
+    }
+
+    /** Returns whether the scope includes a collection. As in Qdrant, a token may name it by an alias; a key may not. */
+    @HotPath
+    public boolean mayAccess(String collection, List<String> aliases) {
+        return token != null && isScoped() ? token.grantOn(collection, aliases) != null : mayAccess(collection);
+    }
+
+    /** Returns whether the caller may send a type of request, on some collection. */
+    @HotPath
+    public boolean allows(int templateId) {
+        // The grant on the collection decides which changes of its schema a token may make.
+        return role.allows(templateId)
+                || (token != null && role == Role.WRITE && templateId == Operation.ALTER_COLLECTION.templateId());
+    }
+
+    /** Returns a value that is equal for callers with one share. Scoped tokens have one, because any number can be signed. */
+    public List<String> shareHolder() {
+        return token != null && isScoped() ? ALL_TOKENS : collections;
     }
 
     /**
@@ -89,6 +122,9 @@ public record Principal(String name, Role role, List<String> collections) {
 
     /** Returns the error message for an action that the scope does not permit. */
     public String describeDenial(String action) {
+        if (token != null) {
+            return "the claim 'access' of the token does not permit " + action + "; use a token with wider access";
+        }
         return "API key '" + name + "' does not permit " + action + ", because it is limited to the collections "
                 + collections + "; use a key with a wider scope";
     }

@@ -8,6 +8,7 @@ import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.server.security.ApiKey;
 import io.grape.server.security.KeyFile;
+import io.grape.server.security.SigningSecret;
 import io.grape.transport.tls.DevelopmentCa;
 import io.grape.transport.tls.TlsFiles;
 import java.io.IOException;
@@ -93,6 +94,11 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
             paramLabel = "NAME",
             description = "Further DNS names or IP addresses for every node's certificate, such as a load balancer's")
     private List<String> extraNames = List.of();
+
+    @Option(
+            names = "--jwt",
+            description = "Also accept JSON Web Tokens, signed with a new secret that is written to DIR/jwt.secret")
+    private boolean acceptsTokens;
 
     /** A DNS name in lower case, or an IP address in canonical form. */
     private record Host(String name, boolean isAddress) {
@@ -261,7 +267,12 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
     private void write(List<Host> hosts, Path data, boolean sharesMachine) throws IOException {
         ApiKey.Generated admin = ApiKey.generate("admin", Role.ADMIN, Principal.UNSCOPED, new SecureRandom());
         PrivateFiles.replace(directory.resolve("admin.key"), admin.token() + "\n");
-        KeyFile.write(directory.resolve("keys.yaml"), List.of(admin.key()));
+        SigningSecret secret = acceptsTokens ? SigningSecret.generate(new SecureRandom()) : null;
+        if (secret != null) {
+            // Without a line break, which an application would take for a part of the secret.
+            PrivateFiles.replace(directory.resolve("jwt.secret"), secret.reveal());
+        }
+        KeyFile.write(directory.resolve("keys.yaml"), List.of(admin.key()), secret);
         for (int nodeId = 1; nodeId <= hosts.size(); nodeId++) {
             String host = hosts.get(nodeId - 1).name();
             List<String> names =
@@ -271,7 +282,7 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
             Files.copy(tls.ca(), node.resolve("ca.pem"));
             Files.move(Objects.requireNonNull(tls.certificate()), node.resolve("node.pem"));
             Files.move(Objects.requireNonNull(tls.key()), node.resolve("node.key"));
-            KeyFile.write(node.resolve("keys.yaml"), List.of(admin.key()));
+            KeyFile.write(node.resolve("keys.yaml"), List.of(admin.key()), secret);
             Files.writeString(node.resolve("grape.service"), unit(data));
             Path file =
                     Files.writeString(node.resolve("grape.yaml"), configuration(hosts, nodeId, data, sharesMachine));

@@ -6,6 +6,7 @@ import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.server.security.ApiKey;
 import io.grape.server.security.KeyFile;
+import io.grape.server.security.SigningSecret;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Parameters;
 final class KeysCommand extends BaseCommand implements Runnable {
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing subcommand: add, list or remove");
+        throw new ParameterException(spec.commandLine(), "Missing subcommand: add, list, remove or secret");
     }
 
     @Command(
@@ -78,7 +79,7 @@ final class KeysCommand extends BaseCommand implements Runnable {
         ApiKey.Generated generated =
                 ApiKey.generate(name, role, collections == null ? Principal.UNSCOPED : collections, new SecureRandom());
         keys.add(generated.key());
-        KeyFile.write(file, keys);
+        KeyFile.write(file, keys, Files.exists(file) ? KeyFile.readSecret(file) : null);
         PrintWriter out = out();
         out.println(generated.token());
         out.flush();
@@ -128,8 +129,27 @@ final class KeysCommand extends BaseCommand implements Runnable {
             err().println("grape: key '" + name + "' not found in " + file);
             return ExitCode.CHECK_FAILED;
         }
-        KeyFile.write(file, keys);
+        KeyFile.write(file, keys, KeyFile.readSecret(file));
         out().println("Removed key " + name);
+        return ExitCode.OK;
+    }
+
+    @Command(
+            mixinStandardHelpOptions = true,
+            description =
+                    "Prints the secret with which applications sign JSON Web Tokens, and first creates it if the file has none.")
+    int secret(
+            @Option(names = "--file", required = true, paramLabel = "FILE", description = "API key file") Path file,
+            @Option(names = "--remove", description = "Remove the secret instead, which revokes all tokens")
+                    boolean removes)
+            throws IOException {
+        SigningSecret secret = KeyFile.readSecret(file);
+        if (removes || secret == null) {
+            secret = removes ? null : SigningSecret.generate(new SecureRandom());
+            KeyFile.write(file, KeyFile.read(file), secret);
+        }
+        out().println(secret == null ? "Removed the secret" : secret.reveal());
+        out().flush();
         return ExitCode.OK;
     }
 }

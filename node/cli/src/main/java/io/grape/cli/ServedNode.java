@@ -175,6 +175,11 @@ public final class ServedNode implements Host, AutoCloseable {
     }
 
     @Override
+    public Optional<GrapeException> explainRejection(String key) {
+        return keys.explainRejection(key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
     public void onDenied(Principal caller, String request, ErrorCode reason) {
         audit.record(caller, "REQUEST", request, reason);
         GrapeNode started = node;

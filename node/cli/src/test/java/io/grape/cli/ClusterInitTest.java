@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.server.security.KeyFile;
 import io.grape.transport.tls.TlsContext;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -53,6 +54,17 @@ class ClusterInitTest {
 
         assertThat(init("--hosts 10.0.0.3")).isEqualTo(ExitCode.USAGE);
         assertThat(directory.resolve("ca.key")).hasContent(secrets.getFirst());
+    }
+
+    @Test
+    void nodesGetTheSigningSecretOnRequest() throws IOException {
+        assertThat(init("--hosts 10.0.0.1,10.0.0.2 --jwt")).isZero();
+
+        String secret = Files.readString(directory.resolve("jwt.secret"));
+        assertThat(List.of("keys.yaml", "10.0.0.1/keys.yaml", "10.0.0.2/keys.yaml"))
+                .allMatch(name ->
+                        KeyFile.readSecret(directory.resolve(name)).reveal().equals(secret));
+        assertThat(output.toString()).doesNotContain(secret);
     }
 
     @ParameterizedTest

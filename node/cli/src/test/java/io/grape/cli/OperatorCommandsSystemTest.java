@@ -8,6 +8,7 @@ import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.server.TestPorts;
+import io.grape.server.security.KeyFile;
 import io.grape.transport.FreePorts;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -204,6 +205,23 @@ class OperatorCommandsSystemTest {
         assertThat(run("keys", "remove", "one", "--file", keys.toString())).isEqualTo(ExitCode.OK);
         assertThat(run("keys", "list", "--file", keys.toString())).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).isBlank();
+    }
+
+    @Test
+    void signingSecretOutlivesChangesOfKeysUntilItIsRemoved() throws Exception {
+        Path keys = directory.resolve("keys.yaml");
+        addKey(keys, "one", "write");
+        assertThat(KeyFile.readSecret(keys)).isNull();
+        assertThat(run("keys", "secret", "--file", keys.toString())).isEqualTo(ExitCode.OK);
+        String secret = out.toString().strip();
+        addKey(keys, "two", "read");
+        assertThat(run("keys", "remove", "one", "--file", keys.toString())).isEqualTo(ExitCode.OK);
+        assertThat(run("keys", "secret", "--file", keys.toString())).isEqualTo(ExitCode.OK);
+        assertThat(out.toString().strip()).hasSize(64).isEqualTo(secret);
+
+        assertThat(run("keys", "secret", "--remove", "--file", keys.toString())).isEqualTo(ExitCode.OK);
+        assertThat(KeyFile.readSecret(keys)).isNull();
+        assertThat(KeyFile.read(keys)).hasSize(1);
     }
 
     @Test

@@ -33,7 +33,6 @@ import io.grape.gateway.http.Route;
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.AliasAction;
-import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.stage.Stage;
@@ -49,7 +48,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -64,17 +62,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Attacks another scope through every entry of the tables of routes, gRPC methods and native operations, and through every
- * shared budget. An entry that is neither denied nor has an attack here fails. A subclass can repeat it with another {@link
- * #credential}.
+ * shared budget. An entry that is neither denied nor has an attack here fails. Each kind of {@link
+ * #credential} has a subclass.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class ScopeIsolationTest {
+abstract class ScopeIsolationTest {
     /** Bodies of which at least one is valid for each route that takes a collection. */
     private static final List<String> BODIES = List.of(
             "{}",
@@ -116,12 +113,10 @@ class ScopeIsolationTest {
             "POST /grape/v1/filter",
             "GET /grape/v1/caller");
 
-    private TwoScopes scopes;
+    TwoScopes scopes;
 
-    /** Returns the attacker's credential: the admin role on {@code mine*}. */
-    String credential(TestCluster cluster) {
-        return cluster.scopedKey();
-    }
+    /** Returns a credential of the attacker, with the widest rights on {@code mine} that its kind can have. */
+    abstract String credential(TestCluster cluster);
 
     @BeforeAll
     void start(@TempDir Path directory) {
@@ -292,15 +287,12 @@ class ScopeIsolationTest {
         return attacks;
     }
 
-    private static RequestRouter routerOf(GrapeClient client) {
+    static RequestRouter routerOf(GrapeClient client) {
         return FieldSupport.extraction().fieldValue("router", RequestRouter.class, client);
     }
 
     @Test
-    void permittedReadsAndMaintenanceLeaveOthersAlone() {
-        CollectionClient mine = scopes.attacker.collection("mine");
-        mine.compact();
-        mine.rebuild();
+    void permittedReadsLeaveOthersAlone() {
         List<Change> changes = scopes.attacker.changes(new Position(1, 1)).poll(Duration.ZERO);
 
         assertThat(changes)
@@ -309,114 +301,6 @@ class ScopeIsolationTest {
                 .doesNotContain(scopes.admin.fixedCollection("theirs").info().id());
         scopes.assertHarmless(
                 "reads", List.of(changes, scopes.attacker.listCollections(), scopes.attacker.listDroppedCollections()));
-    }
-
-    @Test
-    void deniedPurgeRemovesNothing() {
-        createWithAPoint(scopes, "mine-purged");
-        scopes.attacker.dropCollection("mine-purged");
-
-        for (String name : List.of("mine-purged", "mine-absent")) {
-            assertThatThrownBy(() -> scopes.attacker.admin().purge(name)).hasMessageContaining("without a scope");
-        }
-
-        assertThat(scopes.attacker.listDroppedCollections())
-                .map(CollectionInfo::name)
-                .contains("mine-purged");
-        scopes.assertHarmless("purges", "");
-    }
-
-    @Test
-    void undropRevivesNoAliasOutsideTheScope() {
-        createWithAPoint(scopes, "mine-aliased");
-        scopes.admin.updateAliases(AliasAction.create("theirs-former", "mine-aliased"));
-        scopes.attacker.dropCollection("mine-aliased");
-
-        assertThatThrownBy(() -> scopes.attacker.undropCollection("mine-aliased", "mine-aliased"))
-                .hasMessageContaining("--as");
-        assertThat(scopes.attacker
-                        .undropCollection("mine-aliased", "mine-back")
-                        .count()
-                        .points())
-                .isOne();
-        scopes.assertHarmless("undrop", "");
-    }
-
-    @Test
-    void temporaryCollectionFailsOnlyThePurgeOfItsOwnName(@TempDir Path directory) {
-        try (var own = new TwoScopes(directory, "{}", this::credential)) {
-            createWithAPoint(own, "_restoring-@mine-x");
-
-            assertThat(own.admin.admin().purge("theirs").collectionExists()).isTrue();
-            assertThatThrownBy(() -> own.admin.admin().purge("mine-x")).hasMessageContaining("incomplete");
-        }
-    }
-
-    @Test
-    void dropsEvictOnlyTheOwnOldest(@TempDir Path directory) {
-        try (var own = new TwoScopes(directory, "{}", this::credential)) {
-            List<CollectionInfo> created = IntStream.range(0, 24)
-                    .mapToObj(i -> createWithAPoint(own, "mine-" + i))
-                    .toList();
-            RequestRouter router = routerOf(own.attacker);
-
-            assertThat(failuresOfConcurrent(
-                            router,
-                            created.stream().map(info -> router.request().dropCollection(info, false))))
-                    .isEmpty();
-
-            assertThat(own.attacker.listDroppedCollections()).hasSize(12);
-            own.assertVictimWorks();
-        }
-    }
-
-    @Test
-    void dropsOfAnUnscopedKeyLeavePlacesForAScope(@TempDir Path directory) {
-        try (var own = new TwoScopes(directory, "{}", this::credential)) {
-            for (int i = 0; i < 26; i++) {
-                own.admin.createCollection("other", 1, Metric.DOT).upsert(Point.of(1, new float[] {1}));
-                own.admin.dropCollection("other");
-            }
-            assertThat(own.admin.listDroppedCollections()).hasSize(16);
-
-            own.attacker.dropCollection(createWithAPoint(own, "mine-new").name());
-
-            assertThat(own.attacker.listDroppedCollections()).hasSize(1);
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "1, 900000, 12, bytes of collection definitions",
-        "9000, 1, 14, values in metadata",
-        "0, 0, 40, limits.max-collections"
-    })
-    void concurrentCreationsCannotFillTheCatalog(
-            int values, int chars, int count, String limit, @TempDir Path directory) {
-        try (var own = new TwoScopes(directory, "{max-collections: 32}", this::credential)) {
-            CollectionSchema schema =
-                    new SchemaChange.SetMetadata(TwoScopes.metadata(values, chars)).applyTo(CollectionSchema.empty());
-            RequestRouter router = routerOf(own.attacker);
-
-            List<String> failures = failuresOfConcurrent(
-                    router,
-                    IntStream.range(0, count)
-                            .mapToObj(i -> router.request().createCollection("mine-" + i, schema, true)));
-
-            own.assertVictimWorks();
-            assertThat(failures).isNotEmpty().hasSizeLessThan(count).allMatch(message -> message.contains(limit));
-            own.attacker.dropCollection("mine");
-        }
-    }
-
-    private static List<String> failuresOfConcurrent(RequestRouter router, Stream<ClientRequest> requests) {
-        return requests
-                .map(request -> router.call(request, (_, _, _) -> "").exceptionally(Throwable::toString))
-                .toList()
-                .stream()
-                .map(CompletableFuture::join)
-                .filter(failure -> !failure.isEmpty())
-                .toList();
     }
 
     @Test
@@ -429,7 +313,7 @@ class ScopeIsolationTest {
             Throwable failure = catchThrowable(() ->
                     IntStream.range(2, 1_000).forEach(id -> mine.upsert(Point.of(id, new float[] {1}, payload))));
 
-            assertThat(failure).hasMessageContaining("the scope [mine*] stores");
+            assertThat(failure).hasMessageContaining("] stores");
             own.victim.createCollection("theirs-large", 1, Metric.DOT).upsert(Point.of(1, new float[] {1}, payload));
             mine.delete(Selector.where(Filter.all()));
         }
@@ -441,24 +325,16 @@ class ScopeIsolationTest {
         List<GrapeClient> clients = new ArrayList<>();
         try (var own = new TwoScopes(directory, "{max-sessions: 8}", this::credential)) {
             try {
-                ClientConfig.Builder config = own.cluster
-                        .node(0)
-                        .clientConfig()
-                        .credentials(own.credential.getBytes(StandardCharsets.US_ASCII))
-                        .connectTimeout(Duration.ofSeconds(3));
-                assertThatThrownBy(() ->
-                                IntStream.range(0, 8).forEach(_ -> clients.add(GrapeClient.connect(config.build()))))
+                ClientConfig.Builder config = own.cluster.node(0).clientConfig().connectTimeout(Duration.ofSeconds(3));
+                assertThatThrownBy(() -> IntStream.range(0, 8)
+                                .forEach(_ -> clients.add(GrapeClient.connect(config.credentials(
+                                                credential(own.cluster).getBytes(StandardCharsets.US_ASCII))
+                                        .build()))))
                         .isInstanceOf(GrapeException.class);
                 own.assertVictimWorks();
             } finally {
                 CloseHelper.closeAll(clients);
             }
         }
-    }
-
-    private static CollectionInfo createWithAPoint(TwoScopes scopes, String name) {
-        CollectionClient collection = scopes.attacker.createCollection(name, 1, Metric.DOT);
-        collection.upsert(Point.of(1, new float[] {1}));
-        return collection.info();
     }
 }

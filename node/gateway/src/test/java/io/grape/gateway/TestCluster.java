@@ -1,6 +1,7 @@
 package io.grape.gateway;
 
 import io.grape.client.ClientConfig;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
@@ -10,8 +11,11 @@ import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.testing.Wait;
 import io.grape.server.security.ApiKey;
+import io.grape.server.security.Authenticator;
 import io.grape.server.security.KeyAuthenticator;
 import io.grape.server.security.KeyFile;
+import io.grape.server.security.SigningSecret;
+import io.grape.server.security.TokenAuthenticator;
 import io.grape.server.status.StatusPages;
 import io.grape.shards.health.ShardView;
 import io.grape.transport.FreePorts;
@@ -23,20 +27,27 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 
 /** Real nodes in this process, each with a gateway on free loopback ports. */
 public final class TestCluster implements AutoCloseable {
+    static final String SECRET = "signs-tokens";
+
     private static TestCluster shared;
 
     private final List<GrapeNode> nodes = new ArrayList<>();
@@ -44,7 +55,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<Role, String> keys = new EnumMap<>(Role.class);
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private KeyAuthenticator authenticator;
+    private Authenticator authenticator;
     private final ApiKey.Generated scoped = ApiKey.generate("tenant", Role.ADMIN, List.of("mine*"), new SecureRandom());
 
     private final ApiKey.Generated neighbour =
@@ -121,8 +132,8 @@ public final class TestCluster implements AutoCloseable {
             keys.put(role, key.token());
             stored.add(key.key());
         }
-        KeyFile.write(file, stored);
-        authenticator = KeyAuthenticator.open(file);
+        KeyFile.write(file, stored, new SigningSecret(SECRET));
+        authenticator = new TokenAuthenticator(KeyAuthenticator.open(file), System::currentTimeMillis);
         return file;
     }
 
@@ -149,6 +160,11 @@ public final class TestCluster implements AutoCloseable {
                 return authenticator == null
                         ? Principal.ANONYMOUS
                         : authenticator.authenticate(key.getBytes(StandardCharsets.US_ASCII));
+            }
+
+            @Override
+            public Optional<GrapeException> explainRejection(String key) {
+                return authenticator.explainRejection(key.getBytes(StandardCharsets.US_ASCII));
             }
 
             @Override
@@ -216,6 +232,20 @@ public final class TestCluster implements AutoCloseable {
     /** Returns an admin key for the collections whose names start with "theirs". */
     public String neighbourKey() {
         return neighbour.token();
+    }
+
+    /** Returns a token that every secured cluster accepts. Single quotes in the claims stand for double ones. */
+    public static String token(String claims) {
+        try {
+            Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
+            String text = "eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9."
+                    + base64.encodeToString(claims.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(SECRET.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
+            return text + "." + base64.encodeToString(mac.doFinal(text.getBytes(StandardCharsets.US_ASCII)));
+        } catch (GeneralSecurityException ex) {
+            throw new AssertionError(ex);
+        }
     }
 
     /** Sends a request with the admin key to node 0. */

@@ -49,14 +49,14 @@ public final class TwoScopes implements AutoCloseable {
     private final Set<Integer> victimIds = new HashSet<>();
     private final String original;
 
-    /** @param credentials gives the attacker's credential, which must have the admin role */
+    /** @param credentials gives the attacker's credential, which must be able to write to {@code mine} */
     public TwoScopes(Path directory, String limits, Function<TestCluster, String> credentials) {
         cluster = TestCluster.start(directory, 1, 3, true, limits);
         credential = credentials.apply(cluster);
         admin = connect(cluster.key(Role.ADMIN));
         victim = connect(cluster.neighbourKey());
         attacker = connect(credential);
-        attacker.createCollection("mine", 1, Metric.DOT).upsert(Point.of(1, new float[] {1}, Map.of("a", 1)));
+        admin.createCollection("mine", 1, Metric.DOT).upsert(Point.of(1, new float[] {1}, Map.of("a", 1)));
         for (String name : List.of("theirs", "theirs-dropped", "theirs-" + SECRET, "_restoring-@theirs-" + SECRET)) {
             CollectionClient collection = victim.createCollection(name, 1, Metric.DOT);
             collection.upsert(Point.of(1, new float[] {1}, Map.of("a", SECRET)));

@@ -4,6 +4,7 @@ import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 public final class Backend implements AutoCloseable {
     /** The release of Qdrant whose API is served. Clients compare it with their own version. */
     public static final String QDRANT_VERSION = "1.19.0";
+
+    /** Limits the headers of a request, in bytes: a token of the maximum length, and the usual 8 KiB for the others. */
+    public static final int MAX_HEADER_BYTES = (16 + 8) << 10;
 
     /** The product name in the handshake. */
     public static final String TITLE = "grape - vector search engine";
@@ -89,11 +93,12 @@ public final class Backend implements AutoCloseable {
         Principal caller = host.authenticate(key);
         if (caller == null) {
             host.onDenied(Principal.UNKNOWN, request, ErrorCode.AUTHENTICATION_FAILED);
-            throw new ApiException(
-                    401,
-                    key.isEmpty() ? "Must provide an API key or an Authorization bearer token" : "Invalid API key");
+            throw rejection(key);
         }
-        if (caller.role().compareTo(required) < 0) {
+        if (caller.token() != null && caller.role().compareTo(Objects.requireNonNull(access.tokenRole())) < 0) {
+            throw forbid(caller, request, caller.describeDenial(request));
+        }
+        if (caller.token() == null && caller.role().compareTo(required) < 0) {
             throw forbid(
                     caller,
                     request,
@@ -102,6 +107,16 @@ public final class Backend implements AutoCloseable {
         if (caller.isScoped() && !access.allowsScopedKeys()) {
             throw forbid(caller, request, caller.describeDenial(request));
         }
+    }
+
+    /** Like Qdrant, answers 403 to a token that has expired or has the wrong signature. */
+    private ApiException rejection(String key) {
+        String otherwise =
+                key.isEmpty() ? "Must provide an API key or an Authorization bearer token" : "Invalid API key";
+        return host.explainRejection(key)
+                .map(reason -> new ApiException(
+                        reason.code() == ErrorCode.FORBIDDEN ? 403 : 401, String.valueOf(reason.getMessage())))
+                .orElseGet(() -> new ApiException(401, otherwise));
     }
 
     ApiException forbid(Principal caller, String request, String reason) {
@@ -126,7 +141,7 @@ public final class Backend implements AutoCloseable {
     public Principal caller(String key) {
         Principal caller = host.authenticate(key);
         if (caller == null) {
-            throw new ApiException(401, "Invalid API key");
+            throw rejection(key);
         }
         return caller;
     }

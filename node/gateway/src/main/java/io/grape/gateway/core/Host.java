@@ -1,10 +1,12 @@
 package io.grape.gateway.core;
 
 import io.grape.client.ClientConfig;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.health.ShardView;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The node that runs a gateway. Implementations are thread-safe, and are called while the node is still starting. */
@@ -29,12 +31,15 @@ public interface Host {
     ShardView shards();
 
     /**
-     * Returns the holder of an API key, or null if the key is invalid.
+     * Returns the holder of an API key or token, or null if the key is invalid.
      *
      * @param key the key, or an empty string for none; a node without authentication accepts any value
      */
     @Nullable
     Principal authenticate(String key);
+
+    /** Returns why a token is rejected, without quoting it. Empty for anything else. */
+    Optional<GrapeException> explainRejection(String key);
 
     /**
      * Audits a request that the gateway denied, and that therefore reaches no node.

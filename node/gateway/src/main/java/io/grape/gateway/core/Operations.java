@@ -56,7 +56,7 @@ public final class Operations {
                 : client.collection(name).withTimeout(timeout);
     }
 
-    /** Returns this node's snapshots of a collection. The request must have been authorized for the admin role. */
+    /** Returns this node's snapshots of a collection. The request must have been authorized. */
     public SnapshotOperations snapshots(String name) {
         return SnapshotOperations.of(backend, caller, client, name);
     }

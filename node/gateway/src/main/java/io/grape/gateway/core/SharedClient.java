@@ -25,8 +25,11 @@ final class SharedClient implements AutoCloseable {
     /** Lets one key use 256 slots. */
     private static final int MAX_IN_FLIGHT = 320;
 
-    /** Bounds the memory that the views of removed keys retain. */
+    /** Bounds the memory that the views of removed keys and used tokens retain. */
     private static final int MAX_VIEWS = 16_384;
+
+    /** Long tokens have large scopes, so fewer of their views are kept. */
+    private static final int MAX_KEY_CHARS = 2 << 20;
 
     /** Includes the principal, so that a key does not keep its cached collections when its scope changes. */
     private record Caller(Principal principal, String key) {}
@@ -36,6 +39,7 @@ final class SharedClient implements AutoCloseable {
     private final Map<Caller, Operations> views = new ConcurrentHashMap<>();
     private @Nullable GrapeClient client;
     private boolean isClosed;
+    private int keyChars;
 
     SharedClient(Host host, BiFunction<Principal, GrapeClient, Operations> newView) {
         this.newView = newView;
@@ -57,9 +61,11 @@ final class SharedClient implements AutoCloseable {
             views.clear();
             client = connect(key);
         }
-        if (views.size() >= MAX_VIEWS) {
+        if (views.size() >= MAX_VIEWS || keyChars >= MAX_KEY_CHARS) {
             views.clear();
+            keyChars = 0;
         }
+        keyChars += key.length;
         GrapeClient view = key.length == 0 ? client : client.withCredentials(key);
         return views.computeIfAbsent(caller, _ -> newView.apply(caller.principal(), view));
     }

@@ -35,13 +35,13 @@ public final class SnapshotJobs implements AutoCloseable {
 
     synchronized <T> Future<T> submit(Principal caller, Callable<T> job) {
         scopesByJob.keySet().removeIf(Future::isDone);
-        int held = Collections.frequency(scopesByJob.values(), caller.collections());
+        int held = Collections.frequency(scopesByJob.values(), caller.shareHolder());
         try {
             if (caller.exceedsShare(held + 1L, (long) MAX_WAITING_JOBS - scopesByJob.size())) {
                 throw new RejectedExecutionException();
             }
             Future<T> result = executor.submit(job);
-            scopesByJob.put(result, caller.collections());
+            scopesByJob.put(result, caller.shareHolder());
             return result;
         } catch (RejectedExecutionException ex) {
             throw executor.isShutdown()

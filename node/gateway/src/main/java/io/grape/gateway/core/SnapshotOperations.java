@@ -7,6 +7,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
+import io.grape.codecs.Token;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
 import io.grape.model.json.Trees;
@@ -27,6 +28,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One caller's access to the snapshots of one collection, which need not exist. The caller must have the admin role.
- * No node sees the files, so the key's scope is checked here. Blocking and thread-safe.
+ * One caller's access to the snapshots of one collection, which need not exist. The caller's role must have been checked.
+ * No node sees the files, so the key's scope and the token's grant are checked here. Blocking and thread-safe.
  */
 public final class SnapshotOperations {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotOperations.class);
@@ -44,6 +46,9 @@ public final class SnapshotOperations {
     private final Principal caller;
     private final GrapeClient client;
     private final String collection;
+
+    /** Null unless the caller has a scoped token. */
+    private final Token.@Nullable Grant grant;
 
     /**
      * The options of a recovery.
@@ -64,7 +69,10 @@ public final class SnapshotOperations {
         T run(SnapshotDirectory directory) throws IOException;
     }
 
-    private SnapshotOperations(Backend backend, Principal caller, GrapeClient client, String collection) {
+    private SnapshotOperations(
+            Backend backend, Principal caller, GrapeClient client, String collection, List<String> aliases) {
+        Token token = caller.token();
+        this.grant = token == null ? null : token.grantOn(collection, aliases);
         this.backend = backend;
         this.caller = caller;
         this.client = client;
@@ -74,10 +82,13 @@ public final class SnapshotOperations {
     /** Resolves a name or alias; throws unless the caller may access the collection. */
     static SnapshotOperations of(Backend backend, Principal caller, GrapeClient client, String name) {
         Names.checkCollection(name);
-        String collection =
-                client.findCollection(name).map(CollectionInfo::name).orElse(name);
-        var operations = new SnapshotOperations(backend, caller, client, collection);
-        operations.requireScope(collection);
+        Optional<CollectionInfo> found = client.findCollection(name);
+        String collection = found.map(CollectionInfo::name).orElse(name);
+        List<String> aliases = found.map(CollectionInfo::aliases).orElse(List.of());
+        var operations = new SnapshotOperations(backend, caller, client, collection, aliases);
+        if (!caller.mayAccess(collection, aliases) || operations.grant == Token.Grant.POINTS) {
+            throw operations.deny("snapshot operations that involve " + Checks.quote(collection));
+        }
         return operations;
     }
 
@@ -92,6 +103,7 @@ public final class SnapshotOperations {
 
     /** Starts creating a snapshot; see {@link SnapshotJobs#await}. */
     public Future<SnapshotInfo> create() {
+        requireWriteGrant();
         CollectionInfo source = client.fixedCollection(collection).info();
         return submit("CREATE_SNAPSHOT", directory -> {
             Path temporary = directory.createTemporary();
@@ -117,6 +129,7 @@ public final class SnapshotOperations {
 
     /** Deletes a snapshot; throws with 404 if it does not exist. */
     public void delete(String name) {
+        requireWriteGrant();
         run(directory -> {
             directory.delete(find(directory, new SnapshotDirectory.Location(collection, name), 404));
             return true;
@@ -247,6 +260,12 @@ public final class SnapshotOperations {
 
     private static FileChannel open(Path file) throws IOException {
         return FileChannel.open(file, StandardOpenOption.READ, NOFOLLOW_LINKS);
+    }
+
+    private void requireWriteGrant() {
+        if (grant == Token.Grant.READ) {
+            throw deny("changing the snapshots of " + Checks.quote(collection));
+        }
     }
 
     private void requireScope(String name) {

@@ -94,6 +94,7 @@ public final class GrpcServer implements AutoCloseable {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(settings.host(), settings.grpcPort()))
                 .directExecutor()
+                .maxInboundMetadataSize(Backend.MAX_HEADER_BYTES)
                 .maxInboundMessageSize(settings.limits().maxBodyBytes())
                 .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
                 .handshakeTimeout(settings.limits().clientTimeout().toMillis(), TimeUnit.MILLISECONDS)

@@ -15,9 +15,9 @@ final class SnapshotMethods {
 
     static List<Rpc> all() {
         return List.of(
-                Rpc.of(SnapshotsGrpc.getCreateMethod(), Access.ADMIN_COLLECTIONS, SnapshotMethods::create),
-                Rpc.of(SnapshotsGrpc.getListMethod(), Access.ADMIN_COLLECTIONS, SnapshotMethods::list),
-                Rpc.of(SnapshotsGrpc.getDeleteMethod(), Access.ADMIN_COLLECTIONS, SnapshotMethods::delete));
+                Rpc.of(SnapshotsGrpc.getCreateMethod(), Access.WRITE_EXTRAS, SnapshotMethods::create),
+                Rpc.of(SnapshotsGrpc.getListMethod(), Access.READ_EXTRAS, SnapshotMethods::list),
+                Rpc.of(SnapshotsGrpc.getDeleteMethod(), Access.WRITE_EXTRAS, SnapshotMethods::delete));
     }
 
     private static void create(RpcCall call) {

@@ -59,7 +59,7 @@ final class WriteMethods {
     }
 
     private static Rpc alter(MethodDescriptor<?, ?> stub, Function<RpcCall, SchemaChange> decoder) {
-        return Rpc.of(stub, Access.ADMIN_COLLECTIONS, call -> {
+        return Rpc.of(stub, Access.WRITE_EXTRAS, call -> {
             SchemaChange change = decoder.apply(call);
             call.result(result(call, Operations.alter(call.collection(), change)));
         });

@@ -82,6 +82,7 @@ public final class HttpServer implements AutoCloseable {
     private static ServerConnector connector(Server server, GatewaySettings settings, SlowClientMonitor slowClients) {
         HttpConfiguration config = new HttpConfiguration();
         config.setSendServerVersion(false);
+        config.setRequestHeaderSize(Backend.MAX_HEADER_BYTES);
         // Names may contain any character. Router splits the raw path before decoding it, so no path is ambiguous.
         config.setUriCompliance(UriCompliance.UNSAFE);
 

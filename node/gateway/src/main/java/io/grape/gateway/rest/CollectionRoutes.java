@@ -80,7 +80,7 @@ final class CollectionRoutes {
     }
 
     private static Route alter(String method, String path, Function<RestCall, SchemaChange> decoder) {
-        return route(method, COLLECTION + path, Access.ADMIN_COLLECTIONS, call -> {
+        return route(method, COLLECTION + path, Access.WRITE_EXTRAS, call -> {
             SchemaChange change = decoder.apply(call);
             return call.updated(Operations.alter(call.collection(), change));
         });

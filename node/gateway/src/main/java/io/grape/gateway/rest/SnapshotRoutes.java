@@ -45,22 +45,23 @@ final class SnapshotRoutes {
                 Route.json(
                         "GET",
                         SNAPSHOTS,
-                        Access.ADMIN_COLLECTIONS,
+                        Access.READ_EXTRAS,
                         call -> Trees.array(snapshots(call).list(), SnapshotRoutes::describe)),
-                job("POST", "", (_, snapshots) -> snapshots.create(), SnapshotRoutes::describe),
-                job("POST", "/upload", SnapshotRoutes::upload, Trees::scalar),
-                job("PUT", "/recover", SnapshotRoutes::recover, Trees::scalar),
-                new Route("GET", SNAPSHOTS + "/{file}", Access.ADMIN_COLLECTIONS, SnapshotRoutes::download),
-                job("DELETE", "/{file}", SnapshotRoutes::delete, Trees::scalar));
+                job("POST", "", Access.WRITE_EXTRAS, (_, snapshots) -> snapshots.create(), SnapshotRoutes::describe),
+                job("POST", "/upload", Access.ADMIN_COLLECTIONS, SnapshotRoutes::upload, Trees::scalar),
+                job("PUT", "/recover", Access.ADMIN_COLLECTIONS, SnapshotRoutes::recover, Trees::scalar),
+                new Route("GET", SNAPSHOTS + "/{file}", Access.READ_EXTRAS, SnapshotRoutes::download),
+                job("DELETE", "/{file}", Access.WRITE_EXTRAS, SnapshotRoutes::delete, Trees::scalar));
     }
 
     /** Returns a route that answers 202 instead of waiting if {@code wait} is false. */
     private static <T> Route job(
             String method,
             String path,
+            Access access,
             BiFunction<Call, SnapshotOperations, Future<T>> start,
             Function<T, JsonNode> encoder) {
-        return new Route(method, SNAPSHOTS + path, Access.ADMIN_COLLECTIONS, call -> {
+        return new Route(method, SNAPSHOTS + path, access, call -> {
             Future<T> job = start.apply(call, snapshots(call));
             boolean waits = !"false".equals(call.query("wait"));
             ObjectNode body = waits

@@ -2,6 +2,7 @@ package io.grape.gateway.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.gateway.TestCluster;
 import io.grape.gateway.TwoScopes;
 import io.grpc.StatusRuntimeException;
 import java.io.UncheckedIOException;
@@ -79,6 +80,14 @@ public final class GrpcAttacks {
                 replies.addAll(send(client, rpc, INDIRECT.stream().map(text -> text.replace("TARGET", target))));
             }
             scopes.assertHarmless(method, replies);
+        }
+    }
+
+    /** Returns the name of the status with which a call with a bearer token ends. */
+    public static String status(TestCluster cluster, String token, String method, String request) {
+        try (TextClient client = new TextClient(cluster.gateway(0))) {
+            client.header("authorization", "Bearer " + token);
+            return client.status(method, request).getCode().name();
         }
     }
 

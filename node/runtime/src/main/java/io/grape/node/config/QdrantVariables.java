@@ -92,6 +92,10 @@ public final class QdrantVariables {
                 value.equals(environment.getOrDefault(ServerKey.VARIABLE, value).strip())
                         ? null
                         : ServerKey.VARIABLE + " takes precedence";
+            case ServerKey.QDRANT_JWT_VARIABLE ->
+                isOff(value) || ServerKey.signsTokens(environment)
+                        ? null
+                        : "it needs the value true and an admin key in the environment; for a key file, see 'grape keys secret'";
             case HTTP_PORT ->
                 value.equals(Integer.toString(http.port())) ? null : "http.port and http.enabled take precedence";
             case GRPC_PORT ->

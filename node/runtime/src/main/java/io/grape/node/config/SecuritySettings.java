@@ -4,10 +4,12 @@ import io.grape.server.security.AuditLog;
 import io.grape.server.security.Authenticator;
 import io.grape.server.security.KeyAuthenticator;
 import io.grape.server.security.ServerKey;
+import io.grape.server.security.TokenAuthenticator;
 import io.grape.store.config.Setting;
 import io.grape.transport.Channels;
 import io.grape.transport.tls.TlsFiles;
 import java.nio.file.Path;
+import org.agrona.concurrent.SystemEpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,10 +108,8 @@ public record SecuritySettings(
      */
     public Authenticator openAuthenticator(AuditLog audit) {
         Authenticator fileKeys = keysFile == null ? null : KeyAuthenticator.open(keysFile, audit);
-        if (serverKey != null) {
-            return serverKey.authenticator(fileKeys);
-        }
-        return fileKeys == null ? Authenticator.NONE : fileKeys;
+        Authenticator keys = serverKey == null ? fileKeys : serverKey.authenticator(fileKeys);
+        return keys == null ? Authenticator.NONE : new TokenAuthenticator(keys, SystemEpochClock.INSTANCE);
     }
 
     /** Returns the CA file that a client of this cluster needs, or null without TLS. */

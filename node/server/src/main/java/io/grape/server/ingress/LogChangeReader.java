@@ -208,7 +208,7 @@ public final class LogChangeReader implements ChangeReader {
         CollectionDescriptor collection = page.write.tryWrap(page.frames, page.bytes, length)
                 ? group.state().catalog().byIdIncludingDropped(page.write.collectionId())
                 : null;
-        return collection != null && caller.mayAccess(collection.name());
+        return collection != null && collection.isAccessibleTo(caller);
     }
 
     /**

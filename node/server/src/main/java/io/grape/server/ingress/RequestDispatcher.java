@@ -268,6 +268,7 @@ final class RequestDispatcher {
     /** Runs on the admission thread, which is the first to decode the operations and can therefore audit them. */
     private @Nullable CandidateScan checkUpdate(RequestView update, HostedGroup group) {
         return writes.checkOperations(update, group, operations -> {
+            CollectionAuthorizer.authorizeUpdates(replies.principal(update.sessionId()), operations);
             AdminAction deletion =
                     AdminAction.ofDeletes(update, operations, group.state().catalog());
             if (deletion != null) {

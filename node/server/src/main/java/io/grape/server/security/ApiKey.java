@@ -29,7 +29,8 @@ import java.util.regex.Pattern;
 @SuppressWarnings("ArrayRecordComponent")
 public record ApiKey(String name, Role role, List<String> collections, byte[] salt, byte[] hash) {
     private static final String PREFIX = "grape_";
-    private static final Pattern TOKEN = Pattern.compile(PREFIX + "[a-z0-9-]{1,32}_[A-Za-z0-9_-]{43}");
+    private static final Pattern CREDENTIAL =
+            Pattern.compile(PREFIX + "[a-z0-9-]{1,32}_[\\w-]{43}|eyJ[\\w-]{12,512}+\\.[\\w-]++\\.[\\w-]{43}");
     private static final int SECRET_BYTES = 32;
     private static final int SALT_BYTES = 16;
 
@@ -78,9 +79,9 @@ public record ApiKey(String name, Role role, List<String> collections, byte[] sa
         return new Principal(name, role, collections);
     }
 
-    /** Hides everything in a text that has the form of a token. */
+    /** Hides everything in a text that has the form of a key or a JSON Web Token. */
     static String redact(String text) {
-        return TOKEN.matcher(text).replaceAll("(redacted)");
+        return CREDENTIAL.matcher(text).replaceAll("(redacted)");
     }
 
     /** Returns the key name in a token, or an empty string if the token is malformed. */
@@ -101,7 +102,7 @@ public record ApiKey(String name, Role role, List<String> collections, byte[] sa
         return ByteBuffer.wrap(hash(hash, permissions)).getLong();
     }
 
-    private static byte[] hash(byte[] salt, String secret) {
+    static byte[] hash(byte[] salt, String secret) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             digest.update(salt);

@@ -15,7 +15,7 @@ public final class AuditLog {
     /** The SLF4J logger that receives the records, at level INFO. */
     public static final String LOGGER = "io.grape.audit";
 
-    /** Per key, so that a flood of denials neither fills the disk nor hides those of other keys. */
+    /** Per key, so that a flood of denials neither fills the disk nor hides those of other keys. All tokens count as one. */
     static final int MAX_DENIALS_PER_SECOND = 100;
 
     private static final int MAX_TARGET_CHARS = 4096;
@@ -68,7 +68,7 @@ public final class AuditLog {
 
     private long countDenial(Principal caller) {
         return denialsByKey.merge(
-                        caller.name(),
+                        caller.token() == null ? caller.name() : "(tokens)",
                         new Denials(clock.nanoTime(), 1),
                         (old, next) -> next.sinceNs - old.sinceNs < TimeUnit.SECONDS.toNanos(1)
                                 ? new Denials(old.sinceNs, old.count + 1)

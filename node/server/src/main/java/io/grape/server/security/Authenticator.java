@@ -1,6 +1,8 @@
 package io.grape.server.security;
 
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -9,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * credentials may be updated by other threads.
  */
 public interface Authenticator extends AutoCloseable {
-    /** Maximum length of credentials in bytes; longer ones are rejected. */
-    int MAX_CREDENTIALS_LENGTH = 1024;
+    /** Maximum length of credentials in bytes; longer ones are rejected. A token of this length names about 200 collections. */
+    int MAX_CREDENTIALS_LENGTH = 16 << 10;
 
     /** Disables authentication: every client has the admin role. */
     Authenticator NONE = new Authenticator() {
@@ -34,10 +36,20 @@ public interface Authenticator extends AutoCloseable {
     @Nullable
     Principal authenticate(byte[] credentials);
 
+    /** Returns why a token is rejected, without quoting it. Empty for anything else. Thread-safe. */
+    default Optional<GrapeException> explainRejection(byte[] credentials) {
+        return Optional.empty();
+    }
+
+    /** Returns the secrets that may sign tokens. Thread-safe. */
+    default List<SigningSecret> signingSecrets() {
+        return List.of();
+    }
+
     /** Returns whether a previously authenticated principal is still valid with the same permissions. */
     boolean isValid(Principal principal);
 
-    /** Returns a counter that changes whenever the results of {@link #isValid} may have changed. */
+    /** Returns a counter that changes whenever the results of {@link #isValid} may have changed, except by expiry. */
     long generation();
 
     /** Returns a digest of the loaded key file that ignores its order and layout, or 0 if there is none. Thread-safe. */

@@ -7,6 +7,8 @@ import io.grape.codecs.Principal;
 import io.grape.codecs.PublishRequest;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
+import io.grape.codecs.Token;
+import io.grape.codecs.sbe.AlterCollectionDecoder;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.PublishCollectionDecoder;
@@ -15,25 +17,32 @@ import io.grape.codecs.sbe.UndropCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.Names;
+import io.grape.model.schema.SchemaChange;
+import io.grape.model.update.Update;
+import io.grape.model.update.Updates;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardHash;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks requests against the scope of their key. The switch has no default, so a new operation must declare its
- * scope here. Only a collection's own name counts, so an alias never widens a scope.
+ * scope here. For a key, only a collection's own name counts, so an alias never widens its scope. A token also needs a sufficient grant.
  *
  * <p>Stateless. Permitting a read or write of points does not allocate.
  */
 public final class CollectionAuthorizer {
     /** The limit on all catalog changes, checked here before the request is parsed. */
-    private static final int MAX_ALIAS_REQUEST_BYTES = 1 << 20;
+    private static final int MAX_CATALOG_REQUEST_BYTES = 1 << 20;
 
     private CollectionAuthorizer() {}
 
@@ -92,12 +101,64 @@ public final class CollectionAuthorizer {
                     ? ErrorCode.OK
                     : BackPressure.CATALOG_CHANGE.reject(request);
         }
-        if (!principal.mayAccess(collection.name())) {
+        if (!collection.isAccessibleTo(principal)) {
             return deny(principal, request);
+        }
+        Token token = principal.token();
+        if (token != null && !isGranted(token.grantOn(collection.name(), collection.liveAliases()), request)) {
+            return denyGrant(principal, request, collection);
         }
         return request.operation() == Operation.UNDROP_COLLECTION
                 ? authorizeAliases(principal, request, collection)
                 : ErrorCode.OK;
+    }
+
+    @HotPath
+    private static boolean isGranted(Token.@Nullable Grant grant, RequestView request) {
+        return switch (request.operation().role()) {
+            case READ -> true;
+            case WRITE -> grant != Token.Grant.READ;
+            case ADMIN -> grant == Token.Grant.READ_WRITE && changesOnlyIndexesAndVectors(request);
+        };
+    }
+
+    private static boolean changesOnlyIndexesAndVectors(RequestView request) {
+        if (request.operation() != Operation.ALTER_COLLECTION || request.length() > MAX_CATALOG_REQUEST_BYTES) {
+            return false;
+        }
+        try {
+            // The decoder of the log, so that the check sees what apply will.
+            return LogDecoder.schemaChanges(LogDecoder.catalogBody(
+                            request.decode(new AlterCollectionDecoder()).changes()))
+                    .stream()
+                    .allMatch(change -> change instanceof SchemaChange.CreateIndex
+                            || change instanceof SchemaChange.DropIndex
+                            || change instanceof SchemaChange.AddVector
+                            || change instanceof SchemaChange.DropVector);
+        } catch (GrapeException malformed) {
+            return false;
+        }
+    }
+
+    private static ErrorCode denyGrant(Principal principal, RequestView request, CollectionDescriptor collection) {
+        boolean isCurrent = request.nameHash() == RequestView.ANY_NAME
+                || Stream.concat(Stream.of(collection.name()), collection.liveAliases().stream())
+                        .anyMatch(name -> Names.hash(name) == request.nameHash());
+        // The name may now belong to a collection on which the token has more rights.
+        return isCurrent && !collection.definition().isDropped()
+                ? request.reject(
+                        ErrorCode.FORBIDDEN,
+                        principal.describeDenial(request.operation() + " of '" + collection.name() + "'"))
+                : deny(principal, request);
+    }
+
+    /** Throws {@code FORBIDDEN} if a scoped token changes shard keys, which in Qdrant needs global access. */
+    public static void authorizeUpdates(Principal principal, List<Update> operations) {
+        if (principal.token() != null
+                && principal.isScoped()
+                && operations.stream().anyMatch(update -> Updates.unwrapped(update) instanceof Update.KeyChange)) {
+            throw new GrapeException(ErrorCode.FORBIDDEN, principal.describeDenial("creating or deleting shard keys"));
+        }
     }
 
     /** Under its former name, a collection regains its aliases, which may since have been given up or meant for another. */
@@ -134,7 +195,7 @@ public final class CollectionAuthorizer {
             case CREATE_COLLECTION ->
                 isInScope.test(request.decode(new CreateCollectionDecoder()).name());
             case PUBLISH_COLLECTION ->
-                request.length() <= MAX_ALIAS_REQUEST_BYTES
+                request.length() <= MAX_CATALOG_REQUEST_BYTES
                         && PublishRequest.of(request.decode(new PublishCollectionDecoder()))
                                 .names()
                                 .allMatch(isInScope);
@@ -143,7 +204,7 @@ public final class CollectionAuthorizer {
             case RENAME_COLLECTION ->
                 isInScope.test(request.decode(new RenameCollectionDecoder()).name());
             default ->
-                request.length() <= MAX_ALIAS_REQUEST_BYTES
+                request.length() <= MAX_CATALOG_REQUEST_BYTES
                         && aliasesAreInScope(
                                 isInScope,
                                 request.decode(new UpdateAliasesDecoder()).actions());

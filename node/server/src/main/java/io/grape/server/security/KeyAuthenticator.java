@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +54,12 @@ public final class KeyAuthenticator implements Authenticator {
         }
     }
 
-    private record Keys(long generation, String contents, Map<String, Entry> byName, long digest) {}
+    private record Keys(
+            long generation, String contents, Map<String, Entry> byName, List<SigningSecret> secrets, long digest) {
+        long secretDigest() {
+            return secrets.stream().mapToLong(SigningSecret::id).sum();
+        }
+    }
 
     private KeyAuthenticator(Path file, AuditLog audit, Keys keys) {
         this.audit = audit;
@@ -76,7 +83,8 @@ public final class KeyAuthenticator implements Authenticator {
 
     /** Like {@link #open(Path)}, and audits the keys that a reload adds, changes or removes. */
     public static KeyAuthenticator open(Path file, AuditLog audit) {
-        KeyAuthenticator authenticator = new KeyAuthenticator(file, audit, read(file, new Keys(0, "", Map.of(), 0)));
+        KeyAuthenticator authenticator =
+                new KeyAuthenticator(file, audit, read(file, new Keys(0, "", Map.of(), List.of(), 0)));
         var _ = authenticator.reloader.scheduleWithFixedDelay(
                 authenticator::reloadIfModified, POLL_INTERVAL_MS, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
         return authenticator;
@@ -91,10 +99,12 @@ public final class KeyAuthenticator implements Authenticator {
                     key.name(),
                     existing != null && existing.hasSameKey(key) ? existing : new Entry(key, key.principal()));
         }
+        List<SigningSecret> secrets =
+                Stream.ofNullable(KeyFile.readSecret(file)).toList();
         long digest = byName.values().stream()
                 .mapToLong(entry -> entry.key().digest())
                 .sum();
-        return new Keys(previous.generation() + 1, contents, byName, digest);
+        return new Keys(previous.generation() + 1, contents, byName, secrets, digest);
     }
 
     private static String contents(Path file) {
@@ -132,6 +142,9 @@ public final class KeyAuthenticator implements Authenticator {
                 Keys next = read(file, current);
                 keys = next;
                 auditChanges(current.byName(), next.byName());
+                if (next.secretDigest() != current.secretDigest()) {
+                    audit.record(Principal.UNKNOWN, "CHANGE_JWT_SECRET", "", ErrorCode.OK);
+                }
                 LOG.info(
                         "API keys reloaded: file={} keys={}",
                         file,
@@ -174,7 +187,12 @@ public final class KeyAuthenticator implements Authenticator {
 
     @Override
     public long keysDigest() {
-        return keys.digest();
+        return keys.digest() + keys.secretDigest();
+    }
+
+    @Override
+    public List<SigningSecret> signingSecrets() {
+        return keys.secrets();
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.Load;
@@ -24,11 +25,13 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 
 /**
- * Reads and writes the API key file, a YAML list of {name, role, collections, salt, hash} entries with owner-only permissions. The
- * file contains no plaintext secrets, but anyone who can write it can grant access.
+ * Reads and writes the API key file, a YAML list of {name, role, collections, salt, hash} entries with owner-only permissions. Anyone
+ * who can write the file can grant access. So can anyone who reads it, if it has a {@code jwt-secret}, which release 0.4.0 ignores.
  */
 public final class KeyFile {
     private static final List<String> FIELDS = List.of("name", "role", "collections", "salt", "hash");
+
+    private static final String SECRET = "jwt-secret";
 
     private KeyFile() {}
 
@@ -38,10 +41,34 @@ public final class KeyFile {
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the file is missing, unreadable or malformed
      */
     public static List<ApiKey> read(Path file) {
-        Object document;
+        if (!(load(file) instanceof Map<?, ?> map) || !(map.get("keys") instanceof List<?> entries)) {
+            throw invalid(file, "expected a top-level 'keys' list");
+        }
+        List<ApiKey> keys = new ArrayList<>();
+        for (Object item : entries) {
+            keys.add(parseKey(file, item));
+        }
+        long distinctNames = keys.stream().map(ApiKey::name).distinct().count();
+        if (distinctNames != keys.size()) {
+            throw invalid(file, "key names must be unique");
+        }
+        return keys;
+    }
+
+    /** Returns the secret that signs tokens, or null if the file enables none. Fails like {@link #read}. */
+    public static @Nullable SigningSecret readSecret(Path file) {
+        if (!(load(file) instanceof Map<?, ?> map) || !map.containsKey(SECRET)) {
+            return null;
+        }
+        if (!(map.get(SECRET) instanceof String text) || text.isBlank()) {
+            throw invalid(file, SECRET + " must be a string that is not blank; quote it, or remove it");
+        }
+        return new SigningSecret(text);
+    }
+
+    private static @Nullable Object load(Path file) {
         try {
-            document = new Load(
-                            LoadSettings.builder().setAllowDuplicateKeys(false).build())
+            return new Load(LoadSettings.builder().setAllowDuplicateKeys(false).build())
                     .loadFromString(Files.readString(file));
         } catch (NoSuchFileException ex) {
             throw new GrapeException(
@@ -58,18 +85,6 @@ public final class KeyFile {
                     : IoErrors.reason(ex);
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "cannot read key file " + file + ": " + reason);
         }
-        if (!(document instanceof Map<?, ?> map) || !(map.get("keys") instanceof List<?> entries)) {
-            throw invalid(file, "expected a top-level 'keys' list");
-        }
-        List<ApiKey> keys = new ArrayList<>();
-        for (Object item : entries) {
-            keys.add(parseKey(file, item));
-        }
-        long distinctNames = keys.stream().map(ApiKey::name).distinct().count();
-        if (distinctNames != keys.size()) {
-            throw invalid(file, "key names must be unique");
-        }
-        return keys;
     }
 
     private static ApiKey parseKey(Path file, Object item) {
@@ -113,8 +128,13 @@ public final class KeyFile {
         return new GrapeException(ErrorCode.INVALID_CONFIGURATION, file + ": " + reason);
     }
 
-    /** Atomically and durably creates or replaces a key file, which keeps its owner. */
+    /** Writes a key file that enables no tokens. */
     public static void write(Path file, List<ApiKey> keys) throws IOException {
+        write(file, keys, null);
+    }
+
+    /** Atomically and durably creates or replaces a key file, which keeps its owner. */
+    public static void write(Path file, List<ApiKey> keys, @Nullable SigningSecret secret) throws IOException {
         List<Map<String, Object>> entries = new ArrayList<>();
         for (ApiKey key : keys) {
             Map<String, Object> item = new LinkedHashMap<>();
@@ -127,7 +147,11 @@ public final class KeyFile {
             item.put("hash", HexFormat.of().formatHex(key.hash()));
             entries.add(item);
         }
-        String text = new Dump(DumpSettings.builder().build()).dumpToString(Map.of("keys", entries));
+        Map<String, Object> document = new LinkedHashMap<>(Map.of("keys", entries));
+        if (secret != null) {
+            document.put(SECRET, secret.reveal());
+        }
+        String text = new Dump(DumpSettings.builder().build()).dumpToString(document);
         Path target = Files.exists(file) ? file.toRealPath() : file;
         DurableFile.syncDirectory(PrivateFiles.replace(target, text).resolveSibling(""));
     }

@@ -6,8 +6,10 @@ import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,11 @@ public final class ServerKey {
     /** Qdrant's variable for a key with the read role. */
     public static final String QDRANT_READ_ONLY_VARIABLE = "QDRANT__SERVICE__READ_ONLY_API_KEY";
 
+    /** Qdrant's variable that makes the admin key a secret for signing tokens. */
+    public static final String QDRANT_JWT_VARIABLE = "QDRANT__SERVICE__JWT_RBAC";
+
+    private static final int MAX_KEY_LENGTH = 1024;
+
     // No key in a key file can have these names.
     private static final Principal PRINCIPAL = new Principal("(server)", Role.ADMIN);
     private static final Principal READER = new Principal("(server-read-only)", Role.READ);
@@ -33,7 +40,12 @@ public final class ServerKey {
     private final byte[] adminSecret;
     private final byte[] readSecret;
 
-    private ServerKey(byte[] adminSecret, byte[] readSecret) {
+    private final List<SigningSecret> signing;
+
+    private ServerKey(byte[] adminSecret, byte[] readSecret, boolean signsTokens) {
+        this.signing = signsTokens
+                ? List.of(new SigningSecret(new String(adminSecret, StandardCharsets.US_ASCII)))
+                : List.of();
         this.adminSecret = adminSecret;
         this.readSecret = readSecret;
     }
@@ -46,7 +58,13 @@ public final class ServerKey {
     public static @Nullable ServerKey from(Map<String, String> environment) {
         byte[] admin = secret(environment, adminVariable(environment));
         byte[] read = secret(environment, QDRANT_READ_ONLY_VARIABLE);
-        return admin.length == 0 && read.length == 0 ? null : new ServerKey(admin, read);
+        return admin.length == 0 && read.length == 0 ? null : new ServerKey(admin, read, signsTokens(environment));
+    }
+
+    /** Returns whether an environment has an admin key, and lets it sign tokens. */
+    public static boolean signsTokens(Map<String, String> environment) {
+        return environment.containsKey(adminVariable(environment))
+                && environment.getOrDefault(QDRANT_JWT_VARIABLE, "").strip().matches("(?i)true|yes|on|1");
     }
 
     private static String adminVariable(Map<String, String> environment) {
@@ -62,10 +80,10 @@ public final class ServerKey {
         if (key.isEmpty()) {
             throw invalid(variable, "is empty; set it to a key, or unset it");
         }
-        if (key.length() > Authenticator.MAX_CREDENTIALS_LENGTH) {
+        if (key.length() > MAX_KEY_LENGTH) {
             throw invalid(
                     variable,
-                    "has " + key.length() + " characters, but the limit is " + Authenticator.MAX_CREDENTIALS_LENGTH
+                    "has " + key.length() + " characters, but the limit is " + MAX_KEY_LENGTH
                             + "; choose a shorter key");
         }
         if (!key.matches("\\p{Print}+")) {
@@ -109,6 +127,14 @@ public final class ServerKey {
                 return principal.equals(PRINCIPAL)
                         || principal.equals(READER)
                         || (others != null && others.isValid(principal));
+            }
+
+            @Override
+            public List<SigningSecret> signingSecrets() {
+                List<SigningSecret> more = others == null ? List.of() : others.signingSecrets();
+                return more.isEmpty()
+                        ? signing
+                        : Stream.concat(signing.stream(), more.stream()).toList();
             }
 
             @Override

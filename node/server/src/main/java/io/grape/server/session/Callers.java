@@ -9,9 +9,9 @@ import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.LinkedHashMap;
 import java.util.Objects;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,17 +20,30 @@ import org.jspecify.annotations.Nullable;
  * <p>Each valid key has a <em>caller</em>: a {@link Session} object whose id replaces the session id of the key's
  * requests inside the node. Authorization, the audit log and the fair queuing of reads therefore tell keys apart as they
  * do sessions. A caller has no stream or timer, and is not polled. Its id is that of the shared session plus a number
- * that is never reused, so a request in progress cannot acquire the rights of another key.
+ * that recurs only after tens of millions of other keys, long after every request has ended. A request in progress therefore
+ * cannot acquire the rights of another key.
+ *
+ * <p>Any number of tokens can be valid, so the least recently used callers are forgotten. The client repeats a request that
+ * loses its caller, which then gets a new one.
  *
  * <p>Verifying a key that has been seen before takes one hash and two lookups, and does not allocate. Confined to the
  * ingress thread, except for {@link #find}.
  */
 final class Callers {
     /** The number of low bits of an id that identify the caller. They are zero in the id of a shared session. */
-    static final int NUMBER_BITS = 18;
+    static final int NUMBER_BITS = 26;
 
     private static final int MAX_NUMBER = (1 << NUMBER_BITS) - 1;
+
+    /** Limits the sum of the callers' weights: about 25,000 short tokens, or 500 of the longest. */
+    private static final int MAX_WEIGHT = 8 << 20;
+
+    /** A caller weighs this plus the length of its credentials, to which the heap for its scope is proportional. */
+    private static final int BASE_WEIGHT = 128;
+
     private static final int NO_CREDENTIALS = -1;
+
+    private record Entry(Session caller, int weight) {}
 
     private final Session shared;
     private final Authenticator authenticator;
@@ -39,13 +52,14 @@ final class Callers {
     private final ByteBuffer hash = ByteBuffer.wrap(hashBytes);
 
     /** Indexed by hash, so that neither this map nor the duration of a lookup reveals a key. */
-    private final Map<ByteBuffer, Session> byHash = new HashMap<>();
+    private final SequencedMap<ByteBuffer, Entry> byHash = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** Other threads learn a number only through a queue, which also publishes the element. */
+    /** Indexed by the low bits of the number, and at most half full. Other threads learn a number only through a queue, which also publishes the element. */
     @SuppressWarnings("VolatileArrayField")
     private volatile @Nullable Session[] byNumber = new Session[16];
 
     private int lastNumber;
+    private int weight;
     private final byte[] credentials = new byte[Authenticator.MAX_CREDENTIALS_LENGTH];
     private int credentialsLength = NO_CREDENTIALS;
     private long credentialsCorrelationId;
@@ -65,13 +79,13 @@ final class Callers {
         return (int) (callerId & MAX_NUMBER);
     }
 
-    /** Returns a caller, or null if its key has been revoked. Thread-safe. */
+    /** Returns a caller, or null if it has been revoked or forgotten. Thread-safe. */
     @HotPath
     @Nullable
     Session find(long callerId) {
         @Nullable Session[] callers = byNumber;
-        int number = numberOf(callerId);
-        return number < callers.length ? callers[number] : null;
+        Session caller = callers[numberOf(callerId) & (callers.length - 1)];
+        return caller != null && caller.id() == callerId ? caller : null;
     }
 
     /** Keeps the key for the request that follows. */
@@ -96,28 +110,41 @@ final class Callers {
         int length = credentialsLength;
         credentialsLength = NO_CREDENTIALS;
         computeHash(length);
-        Session known = byHash.get(hash);
-        return known == null || forgetIfRevoked(known) ? addIfValid(length) : known;
+        Entry known = byHash.get(hash);
+        if (known != null && forgetIfRevoked(known)) {
+            byHash.remove(hash);
+            known = null;
+        }
+        return known == null ? addIfValid(length) : known.caller();
     }
 
     private @Nullable Session addIfValid(int length) {
         Principal principal = authenticator.authenticate(Arrays.copyOf(credentials, length));
-        if (principal == null || isExhausted()) {
+        if (principal == null) {
             return null;
         }
-        if (++lastNumber == byNumber.length) {
-            byNumber = Arrays.copyOf(byNumber, 2 * lastNumber);
+        weight += BASE_WEIGHT + length;
+        while (weight > MAX_WEIGHT) {
+            forget(byHash.pollFirstEntry().getValue());
         }
+        if (2 * byHash.size() >= byNumber.length) {
+            grow();
+        }
+        do {
+            lastNumber = lastNumber % MAX_NUMBER + 1;
+        } while (byNumber[lastNumber & (byNumber.length - 1)] != null);
         Session caller = shared.newCaller(shared.id() + lastNumber, principal);
-        byNumber[lastNumber] = caller;
-        byHash.put(ByteBuffer.wrap(hashBytes.clone()), caller);
+        byNumber[lastNumber & (byNumber.length - 1)] = caller;
+        byHash.put(ByteBuffer.wrap(hashBytes.clone()), new Entry(caller, BASE_WEIGHT + length));
         return caller;
     }
 
-    /** Returns whether all numbers have been used, so that the client needs a new session. */
-    @HotPath
-    boolean isExhausted() {
-        return lastNumber == MAX_NUMBER;
+    private void grow() {
+        @Nullable Session[] larger = new Session[2 * byNumber.length];
+        for (Entry entry : byHash.values()) {
+            larger[numberOf(entry.caller().id()) & (larger.length - 1)] = entry.caller();
+        }
+        byNumber = larger;
     }
 
     /** Removes the callers of revoked keys, which stops their reads and replies, and returns whether any others remain. */
@@ -126,12 +153,17 @@ final class Callers {
         return !byHash.isEmpty();
     }
 
-    private boolean forgetIfRevoked(Session caller) {
-        if (authenticator.isValid(Objects.requireNonNull(caller.principal()))) {
+    private boolean forgetIfRevoked(Entry entry) {
+        if (authenticator.isValid(Objects.requireNonNull(entry.caller().principal()))) {
             return false;
         }
-        byNumber[numberOf(caller.id())] = null;
+        forget(entry);
         return true;
+    }
+
+    private void forget(Entry entry) {
+        byNumber[numberOf(entry.caller().id()) & (byNumber.length - 1)] = null;
+        weight -= entry.weight();
     }
 
     private void computeHash(int length) {

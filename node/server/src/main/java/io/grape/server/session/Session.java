@@ -130,6 +130,11 @@ final class Session {
         return openedBy;
     }
 
+    /** Returns whether the session has the rights of a token, and must close when that expires. */
+    boolean endsWithToken() {
+        return callers == null && openedBy != null && openedBy.token() != null;
+    }
+
     /** Returns the rights of the session's requests. */
     @Nullable
     Principal principal() {
@@ -143,7 +148,7 @@ final class Session {
             // What a client needs to find the nodes. The empty scope limits a status request to a ping.
             return templateId == RouteQueryDecoder.TEMPLATE_ID || templateId == StatusDecoder.TEMPLATE_ID;
         }
-        return openedBy != null && openedBy.role().allows(templateId);
+        return openedBy != null && openedBy.allows(templateId);
     }
 
     /** Returns whether the {@code OPEN} event has been sent to the client. */

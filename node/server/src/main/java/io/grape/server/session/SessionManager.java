@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Manages the lifecycle of client sessions and notifies clients of leader changes.
  *
  * <p>A session is established once the client's response subscription connects. It is closed when that subscription
- * disconnects, its key is revoked, or it is idle for {@link #IDLE_TIMEOUT_NS}. A shared session stays open while any
+ * disconnects, its key is revoked, its token expires, or it is idle for {@link #IDLE_TIMEOUT_NS}. A shared session stays open while any
  * key that was used on it is valid. Confined to the ingress thread.
  */
 public final class SessionManager implements AutoCloseable {
@@ -139,7 +139,7 @@ public final class SessionManager implements AutoCloseable {
         }
         long held = sessions.stream()
                 .map(Session::openedBy)
-                .filter(other -> other != null && other.collections().equals(principal.collections()))
+                .filter(other -> other != null && other.shareHolder().equals(principal.shareHolder()))
                 .count();
         if (principal.exceedsShare(held + 1, limits.maxSessions() - sessions.size() - 1L)
                 && !evictOldestSession(clientId, principal)) {
@@ -247,7 +247,7 @@ public final class SessionManager implements AutoCloseable {
     public void onCredentials(SessionCredentialsDecoder message) {
         Callers callers =
                 Objects.requireNonNull(registry.find(message.sessionId())).callers();
-        if (callers == null || callers.isExhausted()) {
+        if (callers == null) {
             onClose(message.sessionId());
         } else {
             callers.onCredentials(message);
@@ -353,7 +353,7 @@ public final class SessionManager implements AutoCloseable {
             work += session.egress().doSendWork();
             boolean shouldClose = session.isExpired(nowNs)
                     || (session.isEstablished() && !session.egress().isConnected())
-                    || (keysChanged && isRevoked(session));
+                    || ((keysChanged || session.endsWithToken()) && isRevoked(session));
             if (shouldClose) {
                 close(session);
                 sessions.remove(i);

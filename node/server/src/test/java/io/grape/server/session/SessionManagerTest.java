@@ -9,6 +9,7 @@ import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
+import io.grape.codecs.Token;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
@@ -88,22 +89,26 @@ class SessionManagerTest {
         }
     }
 
-    /** Accepts two fixed credentials. */
+    /** Accepts two fixed keys, and anything that starts with "token". */
     private static final class FakeAuthenticator implements Authenticator {
         private final Map<String, Role> roles = new HashMap<>(Map.of("reader", Role.READ, "admin", Role.ADMIN));
         private long generation;
+        private boolean tokensHaveExpired;
         private Runnable afterNextGenerationRead = () -> {};
 
         @Override
         public Principal authenticate(byte[] credentials) {
             String name = new String(credentials, StandardCharsets.US_ASCII);
+            if (name.startsWith("token")) {
+                return new Principal(name, Role.READ, Principal.UNSCOPED, new Token(Map.of(), 0, 0));
+            }
             Role role = roles.get(name);
             return role == null ? null : new Principal(name, role);
         }
 
         @Override
         public boolean isValid(Principal principal) {
-            return roles.containsKey(principal.name());
+            return principal.token() == null ? roles.containsKey(principal.name()) : !tokensHaveExpired;
         }
 
         @Override
@@ -191,7 +196,7 @@ class SessionManagerTest {
         assertThat(List.of(
                         repeated,
                         otherRequest,
-                        request(credentials(shared, "a".repeat(2000))),
+                        request(credentials(shared, "token".repeat(4000))),
                         request(credentials(shared, "admi"))))
                 .containsOnly(SessionManager.UNAUTHENTICATED);
         assertThat(sessions.failedAuthentications()).isEqualTo(4);
@@ -216,6 +221,40 @@ class SessionManagerTest {
         assertThat(request(credentials(shared, "reader"))).isEqualTo(SessionManager.UNAUTHENTICATED);
         sessions.doWork(0);
         assertThat(registry.size()).isZero();
+    }
+
+    @Test
+    void expiryClosesATokensSessionButNotASharedOne() {
+        connect(1, 11, "token", 0);
+        sessions.doWork(0);
+        long own = egresses.getLast().sessionId;
+        long shared = connectShared("token");
+        long caller = request(credentials(shared, "token"));
+        assertThat(List.of(own, shared, caller)).allMatch(registry::isOpen);
+
+        authenticator.tokensHaveExpired = true;
+        sessions.doWork(0);
+        assertThat(List.of(own, shared)).filteredOn(registry::isOpen).containsExactly(shared);
+    }
+
+    @Test
+    void manyTokensNeitherCloseASharedSessionNorDisplaceAKeyInUse() {
+        long shared = connectShared("token");
+        long admin = request(credentials(shared, "admin"));
+        long[] callers = new long[300_000];
+        for (int i = 0; i < callers.length; i++) {
+            callers[i] = request(credentials(shared, "token" + i));
+            if (i % 10_000 == 0) {
+                assertThat(request(credentials(shared, "admin"))).isEqualTo(admin);
+            }
+        }
+        int[] remembered = IntStream.range(0, callers.length)
+                .filter(i -> registry.isOpen(callers[i]))
+                .toArray();
+        assertThat(registry.isOpen(shared)).isTrue();
+        assertThat(remembered.length).isBetween(10_000, 65_536);
+        assertThat(IntStream.of(remembered))
+                .allMatch(i -> registry.find(callers[i]).principal().name().equals("token" + i));
     }
 
     @Test
@@ -441,7 +480,7 @@ class SessionManagerTest {
     }
 
     private void connect(long clientId, long correlationId, String credentials, long nowNs) {
-        UnsafeBuffer buffer = new UnsafeBuffer(new byte[4096]);
+        UnsafeBuffer buffer = new UnsafeBuffer(new byte[2 * Authenticator.MAX_CREDENTIALS_LENGTH]);
         byte[] bytes = credentials.getBytes(StandardCharsets.US_ASCII);
         new SessionConnectEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())

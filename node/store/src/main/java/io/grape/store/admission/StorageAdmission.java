@@ -77,7 +77,7 @@ public final class StorageAdmission {
     private static void checkShare(Principal caller, List<HostedGroup> groups, long freeBytes) {
         long heldBytes = groups.stream()
                 .flatMap(group -> group.data().catalog().allIncludingDropped().stream())
-                .filter(collection -> caller.mayAccess(collection.name()))
+                .filter(collection -> collection.isAccessibleTo(caller))
                 .mapToLong(collection -> collection.store() instanceof MappedStore mapped
                         ? mapped.points().fileBytes()
                         : 0)

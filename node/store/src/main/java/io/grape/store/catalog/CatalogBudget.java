@@ -29,7 +29,7 @@ enum CatalogBudget {
 
     long usedBy(Principal scope, List<? extends CollectionDescriptor> collections) {
         return collections.stream()
-                .filter(collection -> scope.mayAccess(collection.name()))
+                .filter(collection -> collection.isAccessibleTo(scope))
                 .mapToLong(collection -> switch (this) {
                     case COLLECTIONS -> collection.definition().isDropped() ? 0 : 1;
                     case DROPPED -> collection.definition().isDropped() ? 1 : 0;

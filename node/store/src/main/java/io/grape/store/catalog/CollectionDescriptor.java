@@ -1,5 +1,6 @@
 package io.grape.store.catalog;
 
+import io.grape.codecs.Principal;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
@@ -38,6 +39,16 @@ public sealed class CollectionDescriptor permits Collection {
     /** Returns the name. */
     public String name() {
         return definition.name();
+    }
+
+    /** Returns the aliases that point to the collection. A dropped one only remembers its aliases. */
+    public List<String> liveAliases() {
+        return definition.isDropped() ? List.of() : definition.aliases();
+    }
+
+    /** Returns whether the collection is in a caller's scope. */
+    public boolean isAccessibleTo(Principal caller) {
+        return caller.mayAccess(name(), liveAliases());
     }
 
     /** Returns the committed schema. */

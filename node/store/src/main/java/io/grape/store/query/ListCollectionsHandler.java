@@ -39,7 +39,7 @@ final class ListCollectionsHandler implements ReadHandler {
         CollectionDescriptor named = catalog.byName(name);
         Principal caller = replies.principal(request.sessionId());
         // The error is the same whether or not the collection exists.
-        if (isMetadata && !name.isEmpty() && !caller.mayAccess(named == null ? name : named.name())) {
+        if (isMetadata && !name.isEmpty() && !(named == null ? caller.mayAccess(name) : named.isAccessibleTo(caller))) {
             return request.reject(ErrorCode.FORBIDDEN, caller.describeDenial("access to '%.255s'".formatted(name)));
         }
         // During a change, a data group may resolve the name differently, so it reports all of its counts.
@@ -48,7 +48,7 @@ final class ListCollectionsHandler implements ReadHandler {
             candidates = named == null ? List.of() : List.of(named);
         }
         List<? extends CollectionDescriptor> all = candidates.stream()
-                .filter(collection -> caller.mayAccess(collection.name()))
+                .filter(collection -> collection.isAccessibleTo(caller))
                 .toList();
         ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
         CollectionsReplyEncoder collections = new CollectionsReplyEncoder()

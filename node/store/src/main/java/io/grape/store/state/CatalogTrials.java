@@ -41,7 +41,7 @@ public final class CatalogTrials {
             return List.of();
         }
         byScope.values().removeIf(change -> isDrained && nowNs - change.sinceNs() > TIMEOUT_NS);
-        if (byScope.containsKey(caller.collections())) {
+        if (byScope.containsKey(caller.shareHolder())) {
             throw BackPressure.CATALOG_CHANGE.error();
         }
         int otherChanges = byScope.size();
@@ -55,7 +55,7 @@ public final class CatalogTrials {
         }
         if (caller.isScoped()) {
             // Also an invalid change, which a later one could overtake and make valid.
-            byScope.put(caller.collections(), new InFlight(request.clientId(), request.sequence(), nowNs));
+            byScope.put(caller.shareHolder(), new InFlight(request.clientId(), request.sequence(), nowNs));
         }
         return editor.evicted();
     }

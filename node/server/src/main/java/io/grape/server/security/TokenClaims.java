@@ -1,0 +1,110 @@
+package io.grape.server.security;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.Principal;
+import io.grape.codecs.Role;
+import io.grape.codecs.Token;
+import io.grape.codecs.Token.Grant;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.json.Trees;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+
+/** Turns the claims of a token whose signature is valid into a principal, by Qdrant's rules. Stateless. */
+final class TokenClaims {
+    /** Qdrant's allowance for the difference between the clocks of the issuer and the node. */
+    private static final long LEEWAY_SECONDS = 30;
+
+    private static final int MAX_SUBJECT_CHARS = 256;
+
+    /** Qdrant's restrictions, and those of RFC 8693 and RFC 7800. Other claims are the application's own. */
+    private static final List<String> UNENFORCED = List.of("value_exists", "payload", "scope", "scp", "cnf");
+
+    private static final Set<String> ENTRY_MEMBERS = Set.of("collection", "access");
+    private static final Map<String, Grant> GRANTS =
+            Map.of("r", Grant.READ, "prw", Grant.POINTS, "rw", Grant.READ_WRITE);
+
+    private TokenClaims() {}
+
+    /** Returns the caller, or throws {@link GrapeException} with the reason for the rejection. */
+    static Principal principal(JsonNode claims, long secretId, long nowMs) {
+        if (!claims.isObject()) {
+            throw invalid("its claims must be a JSON object");
+        }
+        for (String name : UNENFORCED) {
+            if (claims.hasNonNull(name)) {
+                throw invalid(
+                        "Grape does not enforce the claim '" + name + "'; limit the token with 'access' and 'exp'");
+            }
+        }
+        long expiresAtMs = timeMs(claims, "exp", LEEWAY_SECONDS, Long.MAX_VALUE);
+        if (nowMs >= expiresAtMs) {
+            throw new GrapeException(ErrorCode.FORBIDDEN, "ExpiredSignature: the token has expired; get a new one");
+        }
+        if (nowMs < timeMs(claims, "nbf", -LEEWAY_SECONDS, Long.MIN_VALUE)) {
+            throw invalid("the time in its claim 'nbf' has not come; wait, or check the clocks");
+        }
+        JsonNode access = claims.path("access");
+        if (!access.isArray()) {
+            return new Principal(
+                    name(claims), globalRole(access), Principal.UNSCOPED, new Token(Map.of(), expiresAtMs, secretId));
+        }
+        Map<String, Grant> grants = grants(access);
+        Role role = grants.values().stream().allMatch(Grant.READ::equals) ? Role.READ : Role.WRITE;
+        return new Principal(
+                name(claims), role, List.copyOf(grants.keySet()), new Token(grants, expiresAtMs, secretId));
+    }
+
+    private static long timeMs(JsonNode claims, String name, long offsetSeconds, long ifAbsentMs) {
+        if (!claims.hasNonNull(name)) {
+            return ifAbsentMs;
+        }
+        if (!claims.path(name).isNumber()) {
+            throw invalid("the claim '" + name + "' must be a number of seconds since 1970");
+        }
+        return (long) ((claims.path(name).numberValue().doubleValue() + offsetSeconds) * 1000);
+    }
+
+    private static Role globalRole(JsonNode access) {
+        return switch (access.isMissingNode() ? "m" : access.stringValue("")) {
+            case "m" -> Role.ADMIN;
+            case "r" -> Role.READ;
+            case null, default -> throw invalid("the claim 'access' must be \"r\", \"m\" or a list of collections");
+        };
+    }
+
+    private static Map<String, Grant> grants(JsonNode entries) {
+        Map<String, Grant> grants = new HashMap<>();
+        for (JsonNode entry : entries) {
+            for (String member : entry.propertyNames()) {
+                if (!ENTRY_MEMBERS.contains(member) && entry.hasNonNull(member)) {
+                    throw invalid("Grape does not enforce '" + member + "' in an entry of 'access'; remove it");
+                }
+            }
+            Grant grant = GRANTS.get(entry.path("access").asString(""));
+            if (grant == null || !entry.path("collection").isString()) {
+                throw invalid("each entry of 'access' needs a 'collection', and the 'access' r, rw or prw");
+            }
+            if (grants.put(entry.path("collection").asString(), grant) != null) {
+                throw invalid("the claim 'access' names " + entry.path("collection") + " twice; remove one entry");
+            }
+        }
+        // No collection has a name that a scope would take for a pattern. Temporary names belong to recoveries.
+        grants.keySet().removeIf(name -> name.contains("*") || name.startsWith(Principal.STAGING_PREFIX));
+        return grants;
+    }
+
+    /** Quotes the subject, so that it can neither forge an audit record nor pass for a key. */
+    private static String name(JsonNode claims) {
+        String subject = ApiKey.redact(
+                claims.path(claims.hasNonNull("subject") ? "subject" : "sub").asString(""));
+        return "jwt:" + Trees.scalar(subject.substring(0, Math.min(subject.length(), MAX_SUBJECT_CHARS)));
+    }
+
+    static GrapeException invalid(String reason) {
+        return new GrapeException(ErrorCode.AUTHENTICATION_FAILED, "Invalid JWT: " + reason);
+    }
+}
