@@ -71,6 +71,16 @@ public record PayloadPath(List<Step> steps) implements Comparable<PayloadPath> {
         return Arrays.stream(paths).map(PayloadPath::parse).toList();
     }
 
+    /** Returns the path of the first {@code count} steps. */
+    public PayloadPath first(int count) {
+        return new PayloadPath(steps.subList(0, count));
+    }
+
+    /** Returns the path without its first {@code count} steps. */
+    public PayloadPath after(int count) {
+        return new PayloadPath(steps.subList(count, steps.size()));
+    }
+
     /** Returns the values at this path in document order. A step that does not fit its value yields nothing. */
     public List<JsonNode> values(JsonNode payload) {
         List<JsonNode> values = new ArrayList<>(1);

@@ -65,7 +65,9 @@ public record TextAnalysis(
         /** Like {@link #WORD}, and every prefix of a stored word is a token. */
         PREFIX,
         /** Like {@link #WORD}, and also finds words within Chinese, Japanese, Korean, Thai, Lao, Khmer and Burmese text. */
-        MULTILINGUAL
+        MULTILINGUAL,
+        /** Like {@link #WORD}, and splits identifiers: {@code parse_URLs} yields parse, urls and parseurls. */
+        CODE
     }
 
     public TextAnalysis {

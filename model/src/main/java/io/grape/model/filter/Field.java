@@ -63,15 +63,20 @@ public record Field(PayloadPath path) {
     public Filter startsWith(String prefix) {
         return new Filter.MatchPrefix(path, prefix);
     }
-    /** Matches all tokens of {@code text}; without a text index, matches it as a substring. */
+    /** Matches a string that contains {@code substring}; case-sensitive. */
+    public Filter substring(String substring) {
+        return new Filter.MatchSubstring(path, substring);
+    }
+
+    /** Matches all tokens of {@code text}; see {@link Filter.TextMode}. */
     public Filter text(String text) {
         return new Filter.MatchText(path, text, Filter.TextMode.ALL);
     }
-    /** Matches any token of {@code text}; without a text index, matches any of its words as a substring. */
+    /** Matches any token of {@code text}. */
     public Filter textAny(String text) {
         return new Filter.MatchText(path, text, Filter.TextMode.ANY);
     }
-    /** Matches the tokens of {@code text} in sequence; without a text index, matches it as a substring. */
+    /** Matches the tokens of {@code text} in sequence. */
     public Filter phrase(String text) {
         return new Filter.MatchText(path, text, Filter.TextMode.PHRASE);
     }
@@ -163,7 +168,7 @@ public record Field(PayloadPath path) {
     public Filter isEmpty() {
         return new Filter.IsEmpty(path);
     }
-    /** Matches a field that is present and null. */
+    /** Matches a field that is null or an array that contains null, but not a missing one. */
     public Filter isNull() {
         return new Filter.IsNull(path, false);
     }

@@ -176,18 +176,22 @@ public sealed interface Filter {
     }
     /** Some string starts with {@code prefix}; case-sensitive. */
     record MatchPrefix(PayloadPath path, String prefix) implements OnField {}
+    /** Some string contains {@code substring}; case-sensitive. */
+    record MatchSubstring(PayloadPath path, String substring) implements OnField {}
+
     /** The field contains {@code text}, in the sense of {@code mode}. */
     record MatchText(PayloadPath path, String text, TextMode mode) implements OnField {}
 
-    /** How text is matched. A text index on the field changes the meaning. */
+    /** How text is matched. Without a text index, the tokens are lower-case words, and one string must meet the condition. */
     enum TextMode {
-        /** All tokens occur; without an index, the text is a substring. */
+        /** All tokens occur. */
         ALL,
-        /** Some token occurs; without an index, some word is a substring. */
+        /** Some token occurs. */
         ANY,
-        /** The tokens are adjacent and in order; without an index, the text is a substring. */
+        /** The tokens are adjacent and in order in one string. */
         PHRASE
     }
+
     /** Some number is within the bounds, compared exactly; see {@link Scalars}. */
     record Range(PayloadPath path, Bounds<Number> bounds) implements OnField {
         public Range {
@@ -201,7 +205,11 @@ public sealed interface Filter {
     record ValuesCount(PayloadPath path, Bounds<Long> bounds) implements OnField {}
     /** Every value is null or an empty array, or there is none. */
     record IsEmpty(PayloadPath path) implements OnField {}
-    /** Some value is null or, with {@code inArrays}, is an array that contains null. */
+    /**
+     * Some value is null, or is an array that contains null.
+     *
+     * @param inArrays whether such an array also matches before feature version 5
+     */
     record IsNull(PayloadPath path, boolean inArrays) implements OnField {}
     /** Some location is strictly inside the circle. */
     record GeoRadius(PayloadPath path, GeoPoint center, double radiusMeters) implements OnField {}

@@ -67,6 +67,7 @@ public final class FilterCodec {
             case Filter.MatchExcept except ->
                 key.set("match", Trees.object("except", Trees.array(except.values(), Trees::scalar)));
             case Filter.MatchPrefix match -> key.set("match", Trees.object().put("prefix", match.prefix()));
+            case Filter.MatchSubstring match -> key.set("match", Trees.object().put("substring", match.substring()));
             case Filter.MatchText match -> key.set("match", Trees.object().put(member(match.mode()), match.text()));
             case Filter.Range range -> key.set("range", encodeBounds(range.bounds()));
             case Filter.DatetimeRange range -> key.set("range", encodeBounds(range.bounds()));
@@ -209,15 +210,20 @@ public final class FilterCodec {
             case "geo_polygon" ->
                 new Filter.GeoPolygon(
                         path, ring(in.get("exterior")), in.get("interiors").optionalList(FilterCodec::ring));
-            default -> {
-                Filter test = name.equals("is_empty") ? new Filter.IsEmpty(path) : new Filter.IsNull(path, true);
-                yield in.bool() ? test : Filter.not(test);
-            }
+            case "is_empty" -> in.bool() ? new Filter.IsEmpty(path) : hasValue(path);
+            default -> in.bool() ? new Filter.IsNull(path, true) : Filter.not(new Filter.IsNull(path, true));
         };
     }
 
+    /** A count uses no index. But under a nested index, an array can have both an empty element and another one. */
+    private static Filter hasValue(PayloadPath path) {
+        return path.steps().contains(new PayloadPath.Each())
+                ? new Filter.ValuesCount(path, new Bounds<>(0L, null, null, null))
+                : Filter.not(new Filter.IsEmpty(path));
+    }
+
     private static Filter match(PayloadPath path, Input in) {
-        String kind = in.variant("value", "any", "except", "prefix", "text", "text_any", "phrase");
+        String kind = in.variant("value", "any", "except", "prefix", "substring", "text", "text_any", "phrase");
         Input operand = in.get(kind);
         Field field = new Field(path);
         return switch (kind) {
@@ -225,6 +231,7 @@ public final class FilterCodec {
             case "any" -> field.in(operand.list(Input::key));
             case "except" -> field.except(operand.list(Input::key));
             case "prefix" -> field.startsWith(operand.string());
+            case "substring" -> field.substring(operand.string());
             case "text" -> field.text(operand.string());
             case "text_any" -> field.textAny(operand.string());
             default -> field.phrase(operand.string());

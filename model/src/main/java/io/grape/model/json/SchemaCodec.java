@@ -181,6 +181,10 @@ public final class SchemaCodec {
     /** Encodes a {@code field_schema}. */
     public static ObjectNode encodeIndex(PayloadIndex index) {
         ObjectNode tree = copyOptions(index.options(), INDEX_OPTIONS).set("type", Trees.scalar(index.type()));
+        Trees.putIfPresent(tree, "nested", index.nested());
+        if (index.scoring()) {
+            tree.putObject("scoring").put("type", "bm25");
+        }
         return index.type() == IndexType.TEXT
                 ? tree.setAll(TextCodec.encode(index.analysis())).put("phrase_matching", index.phraseMatching())
                 : tree;
@@ -299,8 +303,19 @@ public final class SchemaCodec {
                 in.get("type").constant(IndexType.class),
                 TextCodec.analysis(in, TextAnalysis.DEFAULT),
                 in.get("phrase_matching").or(false, Input::bool),
+                in.get("scoring").or(false, SchemaCodec::scoring),
+                in.get("nested").orNull(Input::path),
                 options(in, INDEX_OPTIONS));
         return in.checked(index, SchemaRules::check);
+    }
+
+    private static boolean scoring(Input in) {
+        if (!in.node().isObject()) {
+            return in.bool();
+        }
+        Input type = in.get("type");
+        type.require(!type.isPresent() || type.is("bm25"), "bm25");
+        return true;
     }
 
     private static ObjectNode collectionOptions(Input in) {

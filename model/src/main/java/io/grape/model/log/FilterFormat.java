@@ -37,6 +37,7 @@ final class FilterFormat {
     private static final int BOX = 11;
     private static final int POLYGON = 12;
     private static final int NESTED = 13;
+    private static final int SUBSTRING = 14;
 
     private static final List<Filter.TextMode> TEXT_MODES =
             List.of(Filter.TextMode.ALL, Filter.TextMode.ANY, Filter.TextMode.PHRASE);
@@ -83,6 +84,7 @@ final class FilterFormat {
             case Filter.MatchAny any -> out.u8(MATCH_ANY).list(any.values(), ValueFormat::writeScalar);
             case Filter.MatchExcept except -> out.u8(MATCH_EXCEPT).list(except.values(), ValueFormat::writeScalar);
             case Filter.MatchPrefix match -> out.u8(PREFIX).string(match.prefix());
+            case Filter.MatchSubstring match -> out.u8(SUBSTRING).string(match.substring());
             case Filter.MatchText match -> out.u8(TEXT).string(match.text()).code(match.mode(), TEXT_MODES);
             case Filter.Range range -> writeBounds(out.u8(RANGE), range.bounds(), ValueFormat::writeScalar);
             case Filter.DatetimeRange range ->
@@ -110,6 +112,7 @@ final class FilterFormat {
             case MATCH_ANY -> new Filter.MatchAny(path, in.list(ValueFormat::readScalar));
             case MATCH_EXCEPT -> new Filter.MatchExcept(path, in.list(ValueFormat::readScalar));
             case PREFIX -> new Filter.MatchPrefix(path, in.string());
+            case SUBSTRING -> new Filter.MatchSubstring(path, in.string());
             case TEXT -> new Filter.MatchText(path, in.string(), in.code(TEXT_MODES));
             case RANGE -> new Filter.Range(path, readBounds(in, ValueFormat::readNumber));
             case DATETIME_RANGE -> new Filter.DatetimeRange(path, readBounds(in, ValueFormat::readInstant));

@@ -19,7 +19,7 @@ final class PointFormat {
     private static final int TEXT = 3;
 
     private static final List<Tokenizer> TOKENIZERS =
-            List.of(Tokenizer.WORD, Tokenizer.WHITESPACE, Tokenizer.PREFIX, Tokenizer.MULTILINGUAL);
+            List.of(Tokenizer.WORD, Tokenizer.WHITESPACE, Tokenizer.PREFIX, Tokenizer.MULTILINGUAL, Tokenizer.CODE);
 
     private PointFormat() {}
 

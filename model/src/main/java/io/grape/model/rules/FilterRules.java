@@ -78,6 +78,8 @@ public final class FilterRules {
             }
             case Filter.MatchAny any -> checkOperands(any.values());
             case Filter.MatchExcept except -> checkOperands(except.values());
+            case Filter.MatchSubstring match ->
+                checkTextLength(match.substring().length());
             case Filter.MatchText match -> checkTextLength(match.text().length());
             case Filter.Range range -> checkBounds(range.bounds());
             case Filter.DatetimeRange range ->
@@ -153,6 +155,8 @@ public final class FilterRules {
                 case Filter.MatchAny any -> values += any.values().size();
                 case Filter.MatchExcept except -> values += except.values().size();
                 case Filter.GeoPolygon polygon -> values += vertices(polygon);
+                case Filter.MatchSubstring match ->
+                    textLength += match.substring().length();
                 case Filter.MatchText match -> textLength += match.text().length();
                 case Filter.HasVector hasVector -> {}
                 case Filter.Slice slice -> {}

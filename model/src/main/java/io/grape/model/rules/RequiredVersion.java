@@ -130,6 +130,7 @@ public final class RequiredVersion {
             case Filter.MatchAny any -> BASELINE;
             case Filter.MatchExcept except -> BASELINE;
             case Filter.MatchPrefix prefix -> BASELINE;
+            case Filter.MatchSubstring substring -> FeatureVersion.V5;
             case Filter.MatchText text ->
                 switch (text.mode()) {
                     case ALL, ANY, PHRASE -> BASELINE;
@@ -161,15 +162,17 @@ public final class RequiredVersion {
     }
 
     private static int ofIndex(PayloadIndex index) {
-        return switch (index.type()) {
+        int type = switch (index.type()) {
             case KEYWORD, INTEGER, FLOAT, BOOL, DATETIME, UUID, GEO -> BASELINE;
             case TEXT -> ofAnalysis(index.analysis());
         };
+        return max(type, index.scoring() || index.nested() != null ? FeatureVersion.V5 : BASELINE);
     }
 
     private static int ofAnalysis(TextAnalysis analysis) {
         return switch (analysis.tokenizer()) {
             case WORD, WHITESPACE, PREFIX, MULTILINGUAL -> BASELINE;
+            case CODE -> FeatureVersion.V5;
         };
     }
 }

@@ -50,6 +50,7 @@ public final class SchemaRules {
             case SchemaChange.CreateIndex create -> {
                 check(create.index());
                 ValueRules.check(create.path());
+                SchemaInvariants.checkNested(create.path(), create.index());
             }
             case SchemaChange.DropIndex drop -> ValueRules.check(drop.path());
             case SchemaChange.SetExpiry(PayloadPath field) -> {

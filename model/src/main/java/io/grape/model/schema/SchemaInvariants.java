@@ -7,6 +7,7 @@ import io.grape.model.Payloads;
 import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class SchemaInvariants {
             Names.checkVector(column.name());
         }
         schema.indexes().values().forEach(SchemaInvariants::check);
+        schema.indexes().forEach(SchemaInvariants::checkNested);
         Checks.range("number of named vectors", schema.columns().size(), 0, CollectionSchema.MAX_VECTORS);
         Checks.range("number of payload indexes", schema.indexes().size(), 0, CollectionSchema.MAX_INDEXES);
         Checks.range("default ef", schema.defaultEf(), 0, CollectionSchema.MAX_EF);
@@ -64,10 +66,32 @@ public final class SchemaInvariants {
     /** Checks the definition of an index. */
     public static PayloadIndex check(PayloadIndex index) {
         if (index.type() != IndexType.TEXT
-                && (index.phraseMatching() || !index.analysis().equals(TextAnalysis.DEFAULT))) {
+                && (index.phraseMatching()
+                        || index.scoring()
+                        || !index.analysis().equals(TextAnalysis.DEFAULT))) {
             throw ModelException.badRequest("text options apply only to a TEXT index, not to " + index.type());
         }
         Payloads.check(index.options());
+        return index;
+    }
+
+    /** Checks that the field of a nested index is in the objects of its array. */
+    public static PayloadIndex checkNested(PayloadPath field, PayloadIndex index) {
+        PayloadPath array = index.nested();
+        if (array == null) {
+            return index;
+        }
+        List<PayloadPath.Step> keys = array.first(index.documentDepth() - 1).steps();
+        if (!keys.stream().allMatch(PayloadPath.Key.class::isInstance)) {
+            throw ModelException.invalid("nested is " + Checks.quote(array.toString())
+                    + ", which is inside another array; name the outermost one");
+        }
+        String prefix = new PayloadPath(keys) + "[].";
+        if (!field.toString().startsWith(prefix)) {
+            throw ModelException.invalid(
+                    "field " + Checks.quote(field.toString()) + " is not in the objects of its nested array;"
+                            + " its path must start with " + Checks.quote(prefix));
+        }
         return index;
     }
 

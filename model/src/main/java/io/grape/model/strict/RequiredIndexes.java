@@ -77,6 +77,7 @@ final class RequiredIndexes {
             case Filter.MatchAny any -> typesOf(any.values());
             case Filter.MatchExcept except -> typesOf(except.values());
             case Filter.MatchPrefix matchPrefix -> STRINGS;
+            case Filter.MatchSubstring substring -> STRINGS;
             case Filter.MatchText matchText -> List.of(IndexType.TEXT);
             case Filter.Range range -> NUMBERS;
             case Filter.DatetimeRange datetimeRange -> List.of(IndexType.DATETIME);

@@ -43,7 +43,7 @@ public final class UpdateCost {
 
     /** The tokenizers that can yield a token for each character. */
     private static final Set<TextAnalysis.Tokenizer> EXPANDING_TOKENIZERS =
-            Set.of(TextAnalysis.Tokenizer.PREFIX, TextAnalysis.Tokenizer.MULTILINGUAL);
+            Set.of(TextAnalysis.Tokenizer.PREFIX, TextAnalysis.Tokenizer.MULTILINGUAL, TextAnalysis.Tokenizer.CODE);
 
     private final Map<PointId, Long> scansById = new HashMap<>();
     private long scansOfEveryPoint;
@@ -87,7 +87,7 @@ public final class UpdateCost {
             throw new GrapeException(
                     ErrorCode.WRITE_TOO_EXPENSIVE,
                     "the update needs " + scans
-                            + " scans of each payload for its text, geo, prefix, except and nested conditions and its"
+                            + " scans of each payload for its text, geo, prefix, null, except and nested conditions and its"
                             + " paths with [], but the maximum is " + MAX_SCANS
                             + "; divide it into several updates, or find the points with a scroll and list their ids");
         }
@@ -173,9 +173,10 @@ public final class UpdateCost {
             case Filter.Range range -> 0;
             case Filter.ValuesCount valuesCount -> 0;
             case Filter.IsEmpty isEmpty -> 0;
-            case Filter.IsNull isNull -> isNull.inArrays() ? 1 : 0;
+            case Filter.IsNull isNull -> 1;
             case Filter.MatchExcept matchExcept -> 1;
             case Filter.MatchPrefix matchPrefix -> 1;
+            case Filter.MatchSubstring substring -> TEXT_SCANS;
             case Filter.Nested nested -> 1;
             case Filter.GeoBox geoBox -> 1;
             case Filter.GeoRadius geoRadius -> 1;
@@ -193,6 +194,8 @@ public final class UpdateCost {
             case Filter.MatchAny any -> (long) VALUE_BYTES * any.values().size();
             case Filter.MatchExcept except ->
                 (long) VALUE_BYTES * except.values().size();
+            case Filter.MatchSubstring match ->
+                (long) FILTER_BYTES_PER_TEXT_BYTE * match.substring().length();
             // Characters that normalization expands, or that are part of several tokens, are also longer in UTF-8.
             case Filter.MatchText text ->
                 (long) FILTER_BYTES_PER_TEXT_BYTE * text.text().getBytes(StandardCharsets.UTF_8).length;

@@ -105,6 +105,9 @@ public final class WriteFilters {
             case Filter.ValuesCount count -> checkBounds(field, count.bounds());
             case Filter.MatchPrefix match
             when match.prefix().isEmpty() -> throw tooWide(field, "has an empty prefix", "give at least one character");
+            case Filter.MatchSubstring match
+            when match.substring().isEmpty() ->
+                throw tooWide(field, "has an empty substring", "give at least one character");
             case Filter.GeoRadius circle
             when isNegated && circle.radiusMeters() == 0 ->
                 throw tooWide(field, "excludes a circle of radius 0", "give a positive radius");
@@ -147,7 +150,17 @@ public final class WriteFilters {
         }
         PayloadIndex index =
                 path.size() > PayloadPath.MAX_STEPS ? null : schema.indexes().get(new PayloadPath(path));
-        if (analyzer == null || index == null || index.type() != IndexType.TEXT) {
+        if (analyzer == null) {
+            return;
+        }
+        if (index == null || index.type() != IndexType.TEXT) {
+            if (isNegated && match.text().codePoints().noneMatch(TextAnalysis::isAlphanumeric)) {
+                throw tooWide(
+                        ErrorCode.FILTER_TOO_WIDE,
+                        match,
+                        "excludes " + Checks.quote(match.text()) + ", which has no letter or digit",
+                        "match it as a substring");
+            }
             return;
         }
 

@@ -174,6 +174,9 @@ public final class WhereParser {
             return new Filter.MatchPrefix(path, in.string());
         }
         if (in.accept("contains")) {
+            if (in.accept("substring")) {
+                return checked(start, new Filter.MatchSubstring(path, in.string()));
+            }
             Filter.TextMode mode = in.accept("any")
                     ? Filter.TextMode.ANY
                     : in.accept("phrase") ? Filter.TextMode.PHRASE : Filter.TextMode.ALL;

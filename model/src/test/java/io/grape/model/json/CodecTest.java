@@ -96,6 +96,7 @@ class CodecTest {
         field("match: {except: ['x']}", A.except("x"));
         field("match: {except: [1]}", A.except(1));
         field("match: {prefix: 'x'}", A.startsWith("x"));
+        field("match: {substring: 'x'}", A.substring("x"));
         field("match: {text: 'x'}", A.text("x"));
         field("match: {text_any: 'x'}", A.textAny("x"));
         field("match: {phrase: 'x'}", A.phrase("x"));

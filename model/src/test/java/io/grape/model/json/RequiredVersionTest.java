@@ -7,6 +7,8 @@ import io.grape.codecs.FeatureVersion;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.TextAnalysis;
+import io.grape.model.filter.Field;
+import io.grape.model.filter.Filter;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.rules.RequiredVersion;
 import io.grape.model.schema.AliasAction;
@@ -18,6 +20,7 @@ import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorSpec;
+import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,6 +60,22 @@ class RequiredVersionTest {
         namedContent().forEach((name, computed) -> assertThat(computed).as(name).isEqualTo(declared.get(name)));
         assertThat(declared.values())
                 .allMatch(version -> version >= FeatureVersion.BASELINE && version <= FeatureVersion.LATEST);
+    }
+
+    @Test
+    void newIndexOptionsAndConditionsNeedVersion5() {
+        PayloadIndex text = PayloadIndex.of(IndexType.TEXT);
+        PayloadIndex code = PayloadIndex.text(TextAnalysis.DEFAULT.tokenizer(TextAnalysis.Tokenizer.CODE));
+        assertThat(Stream.of(
+                        text.scoring(true),
+                        text.nested("o"),
+                        PayloadIndex.of(IndexType.GEO).nested("o"),
+                        code))
+                .allMatch(index -> ofIndex(index) == FeatureVersion.V5);
+        Field field = Filter.field("a");
+        assertThat(Stream.of(field.substring("x"), field.text("x"), field.isNull())
+                        .map(filter -> RequiredVersion.of(Update.delete(Selector.where(filter)))))
+                .containsExactly(FeatureVersion.V5, FeatureVersion.BASELINE, FeatureVersion.BASELINE);
     }
 
     @Test
@@ -125,7 +144,8 @@ class RequiredVersionTest {
         for (String option : SchemaCodec.INDEX_OPTIONS) {
             versions.put(
                     "index option " + option,
-                    ofIndex(new PayloadIndex(IndexType.KEYWORD, TextAnalysis.DEFAULT, false, with(option))));
+                    ofIndex(new PayloadIndex(
+                            IndexType.KEYWORD, TextAnalysis.DEFAULT, false, false, null, with(option))));
         }
         for (String language : TextAnalysis.LANGUAGES) {
             int stemmer = ofIndex(PayloadIndex.text(TextAnalysis.DEFAULT.stemmer(language)));

@@ -66,7 +66,10 @@ final class RandomUpdates {
                 new Filter.Match(path(), this.<Object>pick(true, false, text(), integer(), BigInteger.TWO.pow(63)));
             case 4 -> new Filter.MatchAny(path(), list(0, this::text));
             case 5 -> new Filter.MatchExcept(path(), list(0, this::integer));
-            case 6 -> new Filter.MatchPrefix(path(), text());
+            case 6 ->
+                random.nextBoolean()
+                        ? new Filter.MatchPrefix(path(), text())
+                        : new Filter.MatchSubstring(path(), text());
             case 7 -> new Filter.MatchText(path(), text(), pick(Filter.TextMode.values()));
             case 8 -> new Filter.Range(path(), bounds(this::number));
             case 9 ->

@@ -18,7 +18,7 @@ class UpdateCostTest {
             a contains 'x y' and b in (1, 2) and has_id(1)  | 8
             a contains phrase 'x-y z'                       | 11
             not a starts with 'x' or a except (1)           | 2
-            at_least(1, a[].b = 1, a[0].b = 1, a is null)   | 1
+            at_least(1, a[].b = 1, a[0].b = 1, a is empty)   | 1
             a[].b = 1 or a[].b = 2 or a[].c = 1             | 2
             a[].b = 1 and a[].b = 2                         | 2
             nested(a, b = 1 and c > 2)                      | 4

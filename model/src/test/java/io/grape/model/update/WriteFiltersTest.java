@@ -24,6 +24,7 @@ class WriteFiltersTest {
     @ValueSource(
             strings = {
                 "s contains ''",
+                "s contains substring ''",
                 "n > 1 and s starts with ''",
                 "count(a) = 1 or t contains 'order 7'",
                 "at_least(1, nested(a, t contains phrase 'order 7'))"
@@ -43,6 +44,7 @@ class WriteFiltersTest {
     @ValueSource(
             strings = {
                 "t contains '7'",
+                "s contains '?!'",
                 "t contains any 'order 7'",
                 "has_vector('absent')",
                 "nested(a, has_id(1))",

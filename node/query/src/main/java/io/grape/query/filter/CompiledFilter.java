@@ -1,5 +1,6 @@
 package io.grape.query.filter;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.Datetimes;
 import io.grape.model.GeoPoint;
 import io.grape.model.PayloadPath;
@@ -34,10 +35,11 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * A filter that is bound to a schema and tests single points. This class defines the meaning of every condition. The
- * result depends only on the filter, the schema and the point. {@link ValueSearch} meters the work, and {@link Disjunctions}
+ * result depends only on the filter, the schema, the feature version and the point. {@link ValueSearch} meters the work, and {@link Disjunctions}
  * makes long lists of alternatives cheap. Not thread-safe.
  *
- * <p>Committed updates contain filters, so a condition may change its meaning only with a new feature version.
+ * <p>Committed updates contain filters, so a condition may change its meaning only with a new feature version. Reads
+ * follow the active version too, so that they select the same points as writes, on every replica.
  */
 public final class CompiledFilter {
 
@@ -45,28 +47,36 @@ public final class CompiledFilter {
     private static final int ANALYSIS_COST = 256;
 
     private final CollectionSchema schema;
+    private final int featureVersion;
     private final PayloadReader payloads = new PayloadReader();
     private final Map<TextAnalysis, TextAnalyzer> analyzers;
     private final ValueSearch search = new ValueSearch();
     private final Disjunctions disjunctions;
     private final Predicate<Subject> root;
 
-    private CompiledFilter(Filter filter, CollectionSchema schema, Map<TextAnalysis, TextAnalyzer> analyzers) {
+    private CompiledFilter(
+            Filter filter, CollectionSchema schema, int featureVersion, Map<TextAnalysis, TextAnalyzer> analyzers) {
+        this.featureVersion = featureVersion;
         this.analyzers = analyzers;
         this.schema = schema;
         this.disjunctions = new Disjunctions(schema, payloads, search, this::condition);
         this.root = condition(filter, PathScope.ROOT, 0);
     }
 
-    /** Compiles a filter for a read. It fails only if a text condition has too many tokens. */
+    /** Compiles a filter with its latest meaning. It fails only if a text condition has too many tokens. */
     public static CompiledFilter compile(Filter filter, CollectionSchema schema) {
-        return compiler(schema).apply(filter);
+        return compiler(schema, FeatureVersion.LATEST).apply(filter);
     }
 
     /** Returns a compiler for filters that one thread uses together. They share text analyzers, whose buffers can be large. */
-    public static Function<Filter, CompiledFilter> compiler(CollectionSchema schema) {
+    public static Function<Filter, CompiledFilter> compiler(CollectionSchema schema, int featureVersion) {
         Map<TextAnalysis, TextAnalyzer> analyzers = new HashMap<>();
-        return filter -> new CompiledFilter(filter, schema, analyzers);
+        return filter -> new CompiledFilter(filter, schema, featureVersion, analyzers);
+    }
+
+    /** Returns whether a condition matches an array that contains null. */
+    public static boolean searchesArrays(Filter.IsNull condition, int featureVersion) {
+        return condition.inArrays() || featureVersion >= FeatureVersion.V5;
     }
 
     /** Returns whether a live row matches. */
@@ -155,7 +165,8 @@ public final class CompiledFilter {
             }
             case Filter.Slice slice ->
                 point -> scope.isRoot() && Long.remainderUnsigned(hash(point.id.get()), slice.total()) == slice.index();
-            case Filter.OnField field -> {
+            case Filter.OnField given -> {
+                Filter.OnField field = scope.isRoot() ? perDocument(given) : given;
                 if (scope.isRoot()) {
                     payloads.require(field.path());
                 }
@@ -166,6 +177,22 @@ public final class CompiledFilter {
                     return test.test(values);
                 };
             }
+        };
+    }
+
+    /** Rewrites the conditions that a nested index applies to each object of its array. */
+    private Filter.OnField perDocument(Filter.OnField condition) {
+        PayloadIndex index = schema.indexes().get(condition.path());
+        if (index == null || index.nested() == null) {
+            return condition;
+        }
+        PayloadPath objects = condition.path().first(index.documentDepth());
+        PayloadPath inner = condition.path().after(index.documentDepth());
+        return switch (condition) {
+            case Filter.IsEmpty _ -> new Filter.Nested(objects, new Filter.IsEmpty(inner));
+            case Filter.MatchText text ->
+                new Filter.Nested(objects, new Filter.MatchText(inner, text.text(), text.mode()));
+            default -> condition;
         };
     }
 
@@ -190,6 +217,7 @@ public final class CompiledFilter {
             case Filter.MatchExcept except ->
                 anyElement(isOneOf(except.values(), rules).or(JsonNode::isNull).negate());
             case Filter.MatchPrefix prefix -> anyString(stored -> stored.startsWith(prefix.prefix()));
+            case Filter.MatchSubstring match -> anyString(TextConditions.substring(match.substring()));
             case Filter.MatchText text -> text(text, scope);
             case Filter.Range range -> range(range.bounds().map(Scalars::canonical), rules);
             case Filter.DatetimeRange range -> datetimeRange(range.bounds(), scope, rules);
@@ -201,7 +229,9 @@ public final class CompiledFilter {
             }
             case Filter.IsEmpty _ -> FieldValues::isEmpty;
             case Filter.IsNull isNull ->
-                isNull.inArrays() ? anyElement(JsonNode::isNull) : values -> FieldValues.any(values, JsonNode::isNull);
+                searchesArrays(isNull, featureVersion)
+                        ? anyElement(JsonNode::isNull)
+                        : values -> FieldValues.any(values, JsonNode::isNull);
             case Filter.GeoRadius _, Filter.GeoBox _, Filter.GeoPolygon _ -> {
                 GeoShape shape = GeoShape.of(field);
                 int tests = GeoCost.testsPerLocation(field);
@@ -219,10 +249,12 @@ public final class CompiledFilter {
         PayloadPath path = scope.resolve(text.path());
         PayloadIndex index = path == null ? null : schema.indexes().get(path);
         if (index == null || index.type() != IndexType.TEXT) {
-            if (text.text().codePoints().allMatch(TextAnalyzer::isWhitespace)) {
-                return _ -> false;
+            if (featureVersion < FeatureVersion.V5) {
+                return anyString(TextConditions.substrings(text));
             }
-            return anyString(TextConditions.substring(text));
+            Predicate<String> test = TextConditions.words(text, search::charge);
+            return values ->
+                    search.scan(values, ANALYSIS_COST, value -> value.isString() && test.test(value.stringValue()));
         }
         TextAnalyzer analyzer = analyzers.computeIfAbsent(index.analysis(), TextAnalyzer::new);
         Supplier<Predicate<String>> tests = TextConditions.tokens(text, analyzer, search::charge);

@@ -1,6 +1,5 @@
 package io.grape.query.filter;
 
-import io.grape.query.text.TextAnalyzer;
 import io.grape.vectors.query.WorkMeter;
 import java.util.BitSet;
 import java.util.List;
@@ -48,10 +47,10 @@ final class PhraseMatcher {
         }
     }
 
-    boolean occursIn(String text, TextAnalyzer analyzer) {
+    boolean occursIn(String text, TextConditions.Tokens tokens) {
         matched = 0;
         partialMatches.clear();
-        return analyzer.anyDocumentToken(text, isAmbiguous ? this::advanceAll : this::advance);
+        return tokens.any(text, isAmbiguous ? this::advanceAll : this::advance);
     }
 
     private int wordOf(String token) {

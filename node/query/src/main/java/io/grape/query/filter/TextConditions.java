@@ -1,10 +1,14 @@
 package io.grape.query.filter;
 
+import com.ibm.icu.lang.UCharacter;
+import io.grape.model.TextAnalysis;
 import io.grape.model.filter.Filter;
 import io.grape.query.text.TextAnalyzer;
 import io.grape.vectors.query.WorkMeter;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -12,27 +16,67 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Compiles text conditions into tests of the strings at a path. */
-final class TextConditions {
+public final class TextConditions {
     private static final Pattern WHITESPACE = Pattern.compile("\\p{IsWhite_Space}+");
 
     /** Up to this total length, the JDK's vectorized search is faster, although its worst case is a product. */
     private static final int MAX_DIRECT_SEARCH_CHARS = 32;
 
+    /** Passes the tokens of a text to a test in order, and returns whether one passed. */
+    @FunctionalInterface
+    interface Tokens {
+        boolean any(String text, Predicate<String> test);
+    }
+
     private TextConditions() {}
 
-    /** Returns the test of one string for a field without a text index. */
-    static Predicate<String> substring(Filter.MatchText condition) {
+    /** Returns the test whether a string contains a text. */
+    public static Predicate<String> substring(String text) {
+        return text.length() <= MAX_DIRECT_SEARCH_CHARS
+                ? stored -> stored.contains(text)
+                : new SubstringMatcher(List.of(text))::occursIn;
+    }
+
+    /** Returns the test of one string for a field without a text index, before feature version 5. */
+    static Predicate<String> substrings(Filter.MatchText condition) {
         String text = condition.text();
-        boolean isShort = text.length() <= MAX_DIRECT_SEARCH_CHARS;
+        if (text.codePoints().allMatch(TextAnalyzer::isWhitespace)) {
+            return _ -> false;
+        }
         if (condition.mode() != Filter.TextMode.ANY) {
-            return isShort ? stored -> stored.contains(text) : new SubstringMatcher(List.of(text))::occursIn;
+            return substring(text);
         }
         List<String> words = WHITESPACE
                 .splitAsStream(text)
                 .filter(word -> !word.isEmpty())
                 .distinct()
                 .toList();
-        return isShort ? stored -> words.stream().anyMatch(stored::contains) : new SubstringMatcher(words)::occursIn;
+        return text.length() <= MAX_DIRECT_SEARCH_CHARS
+                ? stored -> words.stream().anyMatch(stored::contains)
+                : new SubstringMatcher(words)::occursIn;
+    }
+
+    /** Returns the test of one string for a field without a text index. A query without words matches nothing. */
+    static Predicate<String> words(Filter.MatchText condition, WorkMeter meter) {
+        List<String> query = new ArrayList<>();
+        anyWord(condition.text(), word -> !query.add(word));
+        Supplier<Predicate<String>> tests = tokenTests(query, condition.mode(), TextConditions::anyWord, false, meter);
+        return stored -> tests.get().test(stored);
+    }
+
+    /** Yields the lower-case runs of letters and digits. Unlike a text index, and like Qdrant, it normalizes nothing else. */
+    private static boolean anyWord(String text, Predicate<String> test) {
+        for (int start = 0; start < text.length(); ) {
+            int end = start;
+            while (end < text.length() && TextAnalysis.isAlphanumeric(text.codePointAt(end))) {
+                end += Character.charCount(text.codePointAt(end));
+            }
+            if (end > start && test.test(UCharacter.toLowerCase(Locale.ROOT, text.substring(start, end)))) {
+                return true;
+            }
+            start = end + 1;
+        }
+        return false;
     }
 
     /**
@@ -41,7 +85,10 @@ final class TextConditions {
      */
     static Supplier<Predicate<String>> tokens(Filter.MatchText condition, TextAnalyzer analyzer, WorkMeter meter) {
         List<String> query = analyzer.conditionTokens(condition);
-        Supplier<Predicate<String>> tests = tokenTests(query, condition.mode(), analyzer, meter);
+        boolean needsOrder = condition.mode() == Filter.TextMode.PHRASE && query.size() > 1;
+        Tokens tokens = needsOrder ? analyzer::anyPhraseToken : analyzer::anyDocumentToken;
+        Supplier<Predicate<String>> tests =
+                tokenTests(query, condition.mode(), tokens, analyzer.matchesPrefixes(), meter);
         String unfinished = analyzer.unfinishedStopword(condition.text(), query);
         if (unfinished == null) {
             return tests;
@@ -61,21 +108,20 @@ final class TextConditions {
     }
 
     private static Supplier<Predicate<String>> tokenTests(
-            List<String> query, Filter.TextMode mode, TextAnalyzer analyzer, WorkMeter meter) {
-        boolean prefixes = analyzer.matchesPrefixes();
+            List<String> query, Filter.TextMode mode, Tokens tokens, boolean prefixes, WorkMeter meter) {
         if (query.isEmpty()) {
             return () -> _ -> false;
         }
         if (mode == Filter.TextMode.PHRASE) {
             PhraseMatcher phrase = new PhraseMatcher(query, prefixes, meter);
-            return () -> stored -> phrase.occursIn(stored, analyzer);
+            return () -> stored -> phrase.occursIn(stored, tokens);
         }
         Trie words = new Trie(query);
         int required = mode == Filter.TextMode.ALL ? words.wordCount() : 1;
         return () -> {
             Set<Integer> found = new HashSet<>();
             IntConsumer add = found::add;
-            return stored -> analyzer.anyDocumentToken(stored, token -> {
+            return stored -> tokens.any(stored, token -> {
                 words.match(token, prefixes, add);
                 return found.size() >= required;
             });

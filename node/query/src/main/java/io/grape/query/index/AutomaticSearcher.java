@@ -134,11 +134,14 @@ final class AutomaticSearcher implements AutoCloseable {
             case Filter.DatetimeRange _ -> List.of(IndexType.DATETIME);
             case Filter.GeoRadius _, Filter.GeoBox _, Filter.GeoPolygon _ -> List.of(IndexType.GEO);
             case Filter.IsEmpty _, Filter.IsNull _ -> ANY_TYPE;
-            case Filter.MatchText _, Filter.ValuesCount _, Filter.Nested _ -> List.of();
+            case Filter.MatchText _, Filter.MatchSubstring _, Filter.ValuesCount _, Filter.Nested _ -> List.of();
         };
-        // A UUID index changes which strings are equal.
+        // A UUID index changes which strings are equal, and a nested one what is empty.
         PayloadIndex index = view.schema().indexes().get(path);
-        return index != null && index.type() == IndexType.UUID && types.contains(IndexType.KEYWORD) ? List.of() : types;
+        boolean hasOtherMeaning = index != null
+                && ((index.type() == IndexType.UUID && types.contains(IndexType.KEYWORD))
+                        || (index.nested() != null && condition instanceof Filter.IsEmpty));
+        return hasOtherMeaning ? List.of() : types;
     }
 
     private static List<IndexType> typesFor(List<Object> operands) {

@@ -77,6 +77,7 @@ final class BitmapCache {
                     case Filter.MatchAny any -> sizeBytes(any.values());
                     case Filter.MatchExcept except -> sizeBytes(except.values());
                     case Filter.MatchPrefix prefix -> sizeBytes(prefix.prefix());
+                    case Filter.MatchSubstring match -> sizeBytes(match.substring());
                     case Filter.MatchText text -> sizeBytes(text.text());
                     case Filter.GeoPolygon polygon -> sizeBytes(polygon.exterior()) + sizeBytes(polygon.interiors());
                     default -> 0;

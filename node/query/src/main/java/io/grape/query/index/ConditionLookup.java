@@ -2,7 +2,9 @@ package io.grape.query.index;
 
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.IndexType;
+import io.grape.query.filter.CompiledFilter;
 import io.grape.query.filter.GeoShape;
+import io.grape.query.filter.TextConditions;
 import io.grape.query.filter.ValueKeys;
 import io.grape.query.text.TextAnalyzer;
 import java.io.IOException;
@@ -27,7 +29,8 @@ final class ConditionLookup {
     /** Returns bounds on the matching rows, or null if this type of index does not support the condition. */
     @Nullable
     Matches find(Filter.OnField condition) throws IOException {
-        return view.cached(field.name(), condition, () -> findUncached(condition));
+        // The cache must keep the meanings of different feature versions apart.
+        return view.cached(field.name() + view.featureVersion(), condition, () -> findUncached(condition));
     }
 
     @Nullable
@@ -44,6 +47,10 @@ final class ConditionLookup {
             case Filter.MatchExcept except -> except(except.values());
             case Filter.MatchPrefix prefix
             when field.hasKeywords() -> terms(List.of(prefix.prefix()), true).recheck(postings.flagged(Flag.RESPELLED));
+            case Filter.MatchSubstring match
+            when field.hasKeywords() ->
+                Matches.exactly(postings.termsThatPass(TextConditions.substring(match.substring())))
+                        .recheck(postings.flagged(Flag.RESPELLED));
             case Filter.MatchText text when type == IndexType.TEXT -> text(text);
             case Filter.Range range
             when type == IndexType.INTEGER || type == IndexType.FLOAT ->
@@ -52,9 +59,11 @@ final class ConditionLookup {
             when type == IndexType.DATETIME -> Matches.exactly(postings.range(KeyRange.ofDatetimes(range.bounds())));
             case Filter.GeoRadius _, Filter.GeoBox _, Filter.GeoPolygon _
             when type == IndexType.GEO -> Matches.exactly(postings.inside(GeoShape.of(condition)));
-            case Filter.IsEmpty _ -> Matches.exactly(postings.flagged(Flag.EMPTY));
+            case Filter.IsEmpty _ ->
+                Matches.exactly(postings.flagged(field.isNested() ? Flag.EMPTY_IN_OBJECT : Flag.EMPTY));
             case Filter.IsNull isNull ->
-                Matches.exactly(postings.flagged(isNull.inArrays() ? Flag.CONTAINS_NULL : Flag.NULL));
+                Matches.exactly(postings.flagged(
+                        CompiledFilter.searchesArrays(isNull, view.featureVersion()) ? Flag.CONTAINS_NULL : Flag.NULL));
             default -> null;
         };
     }
@@ -109,8 +118,10 @@ final class ConditionLookup {
                 all = all.and(terms(List.of(token), analyzer.matchesPrefixes()));
             }
         }
-        // The index has neither positions nor stop words, so the evaluator checks those.
-        return text.mode() == Filter.TextMode.PHRASE || needsStopwords ? Matches.among(all.possible()) : all;
+        // The index has no positions, stop words or objects, so the evaluator checks those.
+        return text.mode() == Filter.TextMode.PHRASE || needsStopwords || field.isNested()
+                ? Matches.among(all.possible())
+                : all;
     }
 
     private Matches terms(List<String> strings, boolean prefixes) throws IOException {

@@ -102,7 +102,7 @@ final class DocumentBuilder {
         document.add(new NumericDocValuesField(FINGERPRINT, fingerprint(view, row)));
         JsonNode payload = payloads.read(view, row, WorkMeter.UNLIMITED);
         for (IndexedField field : layout.fields().values()) {
-            addField(field, field.path().values(payload));
+            addField(field, payload);
         }
         for (int column : layout.sparseColumns()) {
             addSparse(Column.sparse(column), view.read(row, column, stored));
@@ -110,7 +110,8 @@ final class DocumentBuilder {
         return document;
     }
 
-    private void addField(IndexedField field, List<JsonNode> values) {
+    private void addField(IndexedField field, JsonNode payload) {
+        List<JsonNode> values = field.path().values(payload);
         List<JsonNode> elements = FieldValues.flatten(values);
         Set<Object> distinct = new HashSet<>(2);
         int nulls = 0;
@@ -133,6 +134,10 @@ final class DocumentBuilder {
         addFlag(field.name(), Flag.RESPELLED, respelled);
         addFlag(field.name(), Flag.MISSING, distinct.isEmpty());
         addFlag(field.name(), Flag.EMPTY, FieldValues.isEmpty(values));
+        addFlag(
+                field.name(),
+                Flag.EMPTY_IN_OBJECT,
+                field.isNested() && field.documents(payload).stream().anyMatch(FieldValues::isEmpty));
         addFlag(field.name(), Flag.NULL, FieldValues.any(values, JsonNode::isNull));
         addFlag(field.name(), Flag.CONTAINS_NULL, nulls > 0);
         addFlag(field.name(), Flag.NOT_SINGLE, elements.size() - nulls != 1);

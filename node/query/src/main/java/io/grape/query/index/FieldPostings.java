@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.apache.lucene.document.DoublePoint;
 import org.apache.lucene.index.PointValues;
 import org.apache.lucene.index.PointValues.Relation;
@@ -54,6 +55,21 @@ record FieldPostings(IndexView view, String name) {
                     docs.add(postings);
                     view.meter().charge(IndexSegment.SEEK_COST + (long) terms.docFreq());
                     found = prefixes && terms.next() != null;
+                }
+            }
+        });
+    }
+
+    /** Returns the rows with a term that passes a test. Reads every term of the field. */
+    RoaringBitmap termsThatPass(Predicate<String> test) throws IOException {
+        return collect((segment, docs) -> {
+            TermsEnum terms = segment.terms(name);
+            PostingsEnum postings = null;
+            for (BytesRef term = terms.next(); term != null; term = terms.next()) {
+                view.meter().charge(IndexSegment.SEEK_COST + (long) terms.docFreq());
+                if (test.test(term.utf8ToString())) {
+                    postings = terms.postings(postings, PostingsEnum.NONE);
+                    docs.add(postings);
                 }
             }
         });

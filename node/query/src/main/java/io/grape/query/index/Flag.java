@@ -8,6 +8,8 @@ enum Flag {
     MISSING,
     /** The field is absent, null or an empty array. */
     EMPTY,
+    /** The index is nested, and the field is empty in some object of the array. */
+    EMPTY_IN_OBJECT,
     /** Some value is null. */
     NULL,
     /** Some value or array element is null. */

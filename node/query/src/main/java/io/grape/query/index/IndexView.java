@@ -22,6 +22,7 @@ import org.roaringbitmap.RoaringBitmap;
 final class IndexView {
     private final StoreView store;
     private final CollectionSchema schema;
+    private final int featureVersion;
     private final WorkMeter meter;
     private final @Nullable IndexSnapshot snapshot;
     private final BitmapCache cache;
@@ -30,11 +31,13 @@ final class IndexView {
     IndexView(
             StoreView store,
             CollectionSchema schema,
+            int featureVersion,
             WorkMeter meter,
             @Nullable IndexSnapshot snapshot,
             BitmapCache cache) {
         this.store = store;
         this.schema = schema;
+        this.featureVersion = featureVersion;
         this.meter = meter;
         this.snapshot = snapshot;
         this.cache = cache;
@@ -55,6 +58,10 @@ final class IndexView {
         return schema;
     }
 
+    int featureVersion() {
+        return featureVersion;
+    }
+
     WorkMeter meter() {
         return meter;
     }
@@ -64,7 +71,7 @@ final class IndexView {
     }
 
     IndexView withIndex(@Nullable IndexSnapshot other) {
-        return new IndexView(store, schema, meter, other, cache);
+        return new IndexView(store, schema, featureVersion, meter, other, cache);
     }
 
     List<IndexSegment> segments() {

@@ -21,9 +21,11 @@ import tools.jackson.databind.JsonNode;
  * Maps the values of a payload field to terms (keyword, UUID, text), locations (geo) or {@link NumberKey}s (all other
  * types).
  *
+ * @param documentDepth see {@link PayloadIndex#documentDepth}
  * @param name Lucene field name: a hash of the definition, so that a redefined index shares nothing with the old one
  */
-record IndexedField(PayloadPath path, IndexType type, TextAnalysis analysis, String name) {
+record IndexedField(
+        PayloadPath path, IndexType type, TextAnalysis analysis, boolean scoring, int documentDepth, String name) {
     /** Keeps a term well below Lucene's limit of 32,766 bytes. */
     private static final int MAX_TERM_LENGTH = 4096;
 
@@ -31,13 +33,17 @@ record IndexedField(PayloadPath path, IndexType type, TextAnalysis analysis, Str
         // The lengths disambiguate stop words that contain the list separator.
         List<Integer> lengths =
                 index.analysis().stopwords().stream().map(String::length).toList();
-        String definition = index.type() + " " + path + " " + lengths + index.analysis();
+        // An index without the later options keeps the name that 0.4.0 gave it, and so is not rebuilt.
+        String definition = index.type() + " " + path + " " + lengths + index.analysis()
+                + (index.scoring() ? " scoring" : "") + (index.nested() == null ? "" : " nested");
         ByteBuffer bytes = ByteBuffer.allocate(definition.length() * Character.BYTES);
         bytes.asCharBuffer().put(definition);
         return new IndexedField(
                 path,
                 index.type(),
                 index.analysis(),
+                index.scoring(),
+                index.documentDepth(),
                 UUID.nameUUIDFromBytes(bytes.array()).toString());
     }
 
@@ -47,7 +53,26 @@ record IndexedField(PayloadPath path, IndexType type, TextAnalysis analysis, Str
     }
 
     boolean isDefinedBy(@Nullable PayloadIndex index) {
-        return index != null && type == index.type() && analysis.equals(index.analysis());
+        return index != null
+                && type == index.type()
+                && analysis.equals(index.analysis())
+                && scoring == index.scoring()
+                && documentDepth == index.documentDepth();
+    }
+
+    boolean isNested() {
+        return documentDepth > 0;
+    }
+
+    /** Returns the field's values in each object of a nested index's array, or else in the whole payload. */
+    List<List<JsonNode>> documents(JsonNode payload) {
+        if (!isNested()) {
+            return List.of(path.values(payload));
+        }
+        return path.first(documentDepth).values(payload).stream()
+                .filter(JsonNode::isObject)
+                .map(path.after(documentDepth)::values)
+                .toList();
     }
 
     /** Returns whether whole strings are indexed as terms. */

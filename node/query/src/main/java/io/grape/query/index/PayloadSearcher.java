@@ -4,10 +4,12 @@ import io.grape.model.PayloadPath;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.key.StoredIds;
+import io.grape.query.filter.CompiledFilter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -72,6 +74,11 @@ public final class PayloadSearcher implements AutoCloseable {
     /** Returns the rows that this searcher sees. */
     public VisibleRows visible() {
         return visible;
+    }
+
+    /** Returns a compiler whose filters mean the same as in {@link #select}. */
+    public Function<Filter, CompiledFilter> compiler() {
+        return CompiledFilter.compiler(source.view.schema(), source.view.featureVersion());
     }
 
     /** Selects the visible rows that match a filter. No payload is read until the selection is used. */
@@ -228,6 +235,7 @@ public final class PayloadSearcher implements AutoCloseable {
     /** Includes the usable indexes, so that a filter is planned again, and explained accordingly, once one is built. */
     private List<Object> definitions() {
         return List.of(
+                source.view.featureVersion(),
                 source.view.schema().indexes(),
                 source.view.schema().columns(),
                 source.snapshot == null ? IndexLayout.EMPTY : source.snapshot.layout(),

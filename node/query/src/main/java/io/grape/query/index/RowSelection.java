@@ -182,7 +182,8 @@ public final class RowSelection implements RowFilter {
         }
         onEvaluated.accept(1);
         if (evaluator == null) {
-            evaluator = CompiledFilter.compile(filter, view.schema());
+            evaluator = CompiledFilter.compiler(view.schema(), view.featureVersion())
+                    .apply(filter);
         }
         return evaluator.test(view.store(), row, view.meter());
     }

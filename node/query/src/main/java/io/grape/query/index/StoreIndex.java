@@ -1,5 +1,6 @@
 package io.grape.query.index;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Sharding;
 import io.grape.vectors.ShardRowIndex;
@@ -103,14 +104,16 @@ public final class StoreIndex {
 
     /** Returns a searcher for a view of this index's store. The view must not move while the searcher is in use. */
     public PayloadSearcher searcher(StoreView view, CollectionSchema schema, WorkMeter meter) {
-        return searcher(view, schema, HiddenShards.NONE, meter);
+        return searcher(view, schema, FeatureVersion.LATEST, HiddenShards.NONE, meter);
     }
 
-    /** Like the other overload, but the searcher does not see the rows of hidden shards. */
-    public PayloadSearcher searcher(StoreView view, CollectionSchema schema, HiddenShards hidden, WorkMeter meter) {
+    /** Like the other overload, but filters mean what they do in a feature version, and the rows of hidden shards are left out. */
+    public PayloadSearcher searcher(
+            StoreView view, CollectionSchema schema, int featureVersion, HiddenShards hidden, WorkMeter meter) {
         VisibleRows visible = visibleRows(view, schema, hidden, meter);
         IndexSnapshot snapshot = task == null ? null : task.acquire(view.sequence());
-        return new PayloadSearcher(this, snapshot, new IndexView(view, schema, meter, snapshot, cache), visible);
+        return new PayloadSearcher(
+                this, snapshot, new IndexView(view, schema, featureVersion, meter, snapshot, cache), visible);
     }
 
     /** Returns the points that a request without shard keys sees in a view of this index's store. */

@@ -42,7 +42,7 @@ final class FormulaScorer implements IntToDoubleFunction {
         this.context = context;
         this.formula = formula;
         this.prefetched = prefetched;
-        compiler = CompiledFilter.compiler(context.schema());
+        compiler = context.searcher().compiler();
     }
 
     @Override

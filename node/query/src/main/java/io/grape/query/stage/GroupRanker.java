@@ -101,7 +101,7 @@ final class GroupRanker {
         this.vectors = vectors;
         this.reader = reader;
         this.reserveBytes = reserveBytes;
-        this.filter = CompiledFilter.compile(stage.request().filter(), context.schema());
+        this.filter = context.searcher().compiler().apply(stage.request().filter());
         this.payloads = filter.payloads().require(path);
     }
 

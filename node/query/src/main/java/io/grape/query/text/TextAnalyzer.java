@@ -46,13 +46,16 @@ public final class TextAnalyzer {
     /** In chars. Some stemmers take quadratic time, because they move the rest of the word for each replacement. */
     private static final int MAX_STEMMED_LENGTH = 1024;
 
-    /** Bounds the heap for a query. Only the multilingual tokenizer can exceed it, because it needs no separators. */
+    /** Bounds the heap for a query. Only the multilingual and code tokenizers can exceed it, because they need no separators. */
     private static final int MAX_QUERY_TOKENS = TextAnalysis.MAX_TEXT_LENGTH / 2;
 
     private final TextAnalysis options;
     private final boolean normalizesUnicode;
     private final Chain documents;
     private final Chain withStopwords;
+
+    /** Like {@link #documents}, without the concatenations of the code tokenizer. */
+    private final Chain parts;
 
     /** The tokens of a run of Chinese, Japanese or Korean characters. A character that is in no pair is always a token. */
     private enum Grams {
@@ -71,8 +74,9 @@ public final class TextAnalyzer {
     private TextAnalyzer(TextAnalysis options, boolean normalizesUnicode) {
         this.options = options;
         this.normalizesUnicode = normalizesUnicode;
-        this.documents = chain(true);
-        this.withStopwords = matchesPrefixes() ? chain(false) : documents;
+        this.documents = chain(true, true);
+        this.withStopwords = matchesPrefixes() ? chain(false, true) : documents;
+        this.parts = isCode() ? chain(true, false) : documents;
     }
 
     /**
@@ -100,6 +104,11 @@ public final class TextAnalyzer {
         return anyToken(documents, text, Grams.CHARACTERS_AND_PAIRS, test);
     }
 
+    /** Like {@link #anyDocumentToken}, but yields only the tokens that can be adjacent in a phrase. */
+    public boolean anyPhraseToken(String text, Predicate<String> test) {
+        return anyToken(parts, text, Grams.CHARACTERS_AND_PAIRS, test);
+    }
+
     /**
      * Returns the tokens of a query, in order.
      *
@@ -113,7 +122,7 @@ public final class TextAnalyzer {
         if (!normalizesUnicode) {
             return collect(withStopwords, text, grams);
         }
-        List<String> tokens = collect(documents, text, grams);
+        List<String> tokens = collect(parts, text, grams);
         // As a prefix, "the" must find "theory" even if it is a stop word. But "the cat" must find itself.
         return tokens.isEmpty() && matchesPrefixes() ? collect(withStopwords, text, grams) : tokens;
     }
@@ -156,7 +165,7 @@ public final class TextAnalyzer {
 
     /** Returns the tokens of a BM25 query, in no particular order. */
     List<String> rankingTokens(String text) {
-        List<String> tokens = queryTokens(text);
+        List<String> tokens = isCode() ? collect(documents, text, Grams.PAIRS) : queryTokens(text);
         if (isMultilingual()) {
             tokens.addAll(queryTokens(String.join(" ", SingleCharacterWords.find(text))));
         }
@@ -226,14 +235,25 @@ public final class TextAnalyzer {
         return options.tokenizer() == TextAnalysis.Tokenizer.MULTILINGUAL;
     }
 
-    private Chain chain(boolean dropsStopwords) {
-        return normalizesUnicode ? unicodeChain(dropsStopwords) : simpleChain(dropsStopwords);
+    private boolean isCode() {
+        return options.tokenizer() == TextAnalysis.Tokenizer.CODE;
     }
 
-    private Chain unicodeChain(boolean dropsStopwords) {
+    private Chain chain(boolean dropsStopwords, boolean concatenates) {
+        return normalizesUnicode
+                ? unicodeChain(dropsStopwords, concatenates)
+                : simpleChain(dropsStopwords, concatenates);
+    }
+
+    /** As in Qdrant, an analysis that keeps the case has no concatenations. */
+    private TokenStream splitIdentifiers(Tokenizer source, boolean concatenates) {
+        return isCode() ? new IdentifierFilter(source, concatenates && options.lowercase()) : source;
+    }
+
+    private Chain unicodeChain(boolean dropsStopwords, boolean concatenates) {
         WordFolder folder = new WordFolder(options);
-        Tokenizer source = new WordTokenizer(options.tokenizer() == TextAnalysis.Tokenizer.WHITESPACE);
-        TokenStream stream = new RewriteFilter(source, folder::fold);
+        Tokenizer source = new WordTokenizer(options.tokenizer());
+        TokenStream stream = new RewriteFilter(splitIdentifiers(source, concatenates), folder::fold);
         stream = isMultilingual() ? new ScriptFilter(stream) : stream;
         Set<String> stopwords = dropsStopwords ? foldedStopwords(folder) : Set.of();
         if (!stopwords.isEmpty()) {
@@ -250,15 +270,18 @@ public final class TextAnalyzer {
                 .collect(Collectors.toSet());
     }
 
-    private Chain simpleChain(boolean dropsStopwords) {
+    private Chain simpleChain(boolean dropsStopwords, boolean concatenates) {
         boolean splitAtWhitespace = options.tokenizer() == TextAnalysis.Tokenizer.WHITESPACE;
         Tokenizer source = new CharTokenizer(TokenStream.DEFAULT_TOKEN_ATTRIBUTE_FACTORY, MAX_WORD_LENGTH) {
             @Override
             protected boolean isTokenChar(int codePoint) {
-                return splitAtWhitespace ? !isWhitespace(codePoint) : TextAnalysis.isAlphanumeric(codePoint);
+                return splitAtWhitespace
+                        ? !isWhitespace(codePoint)
+                        : TextAnalysis.isAlphanumeric(codePoint) || (codePoint == '_' && isCode());
             }
         };
-        TokenStream stream = options.asciiFolding() ? new ASCIIFoldingFilter(source) : source;
+        TokenStream stream = splitIdentifiers(source, concatenates);
+        stream = options.asciiFolding() ? new ASCIIFoldingFilter(stream) : stream;
         stream = options.lowercase() ? new LowerCaseFilter(stream) : stream;
         stream = dropsStopwords ? dropStopwords(stream) : stream;
         return new Chain(source, stem(stream));

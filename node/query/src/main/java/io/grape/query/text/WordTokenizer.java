@@ -16,12 +16,12 @@ final class WordTokenizer extends CharTokenizer {
 
     private static final int ZERO_WIDTH_SPACE = 0x200B;
 
-    private final boolean splitsOnlyAtWhitespace;
+    private final TextAnalysis.Tokenizer kind;
     private boolean isInWord;
 
-    WordTokenizer(boolean splitsOnlyAtWhitespace) {
+    WordTokenizer(TextAnalysis.Tokenizer kind) {
         super(DEFAULT_TOKEN_ATTRIBUTE_FACTORY, MAX_WORD_LENGTH);
-        this.splitsOnlyAtWhitespace = splitsOnlyAtWhitespace;
+        this.kind = kind;
     }
 
     static boolean isMark(int codePoint) {
@@ -57,10 +57,10 @@ final class WordTokenizer extends CharTokenizer {
     protected boolean isTokenChar(int codePoint) {
         if (codePoint == ZERO_WIDTH_SPACE) {
             isInWord = false;
-        } else if (splitsOnlyAtWhitespace) {
+        } else if (kind == TextAnalysis.Tokenizer.WHITESPACE) {
             isInWord = !TextAnalyzer.isWhitespace(codePoint);
         } else if (!isMark(codePoint) && !isInvisible(codePoint)) {
-            isInWord = startsWord(codePoint);
+            isInWord = startsWord(codePoint) || (codePoint == '_' && kind == TextAnalysis.Tokenizer.CODE);
         }
         return isInWord;
     }

@@ -107,6 +107,7 @@ public final class CompiledBatch {
     }
 
     private final CollectionSchema schema;
+    private final int featureVersion;
     private final Function<Filter, CompiledFilter> compiler;
     private final Map<PointId, List<Step>> listedSteps = new LinkedHashMap<>();
     private final Map<Long, FilterSteps> filterStepsByPrefix = new HashMap<>();
@@ -115,13 +116,14 @@ public final class CompiledBatch {
     private final IdentityHashMap<Vector.Text, Vector> embeddings = new IdentityHashMap<>();
 
     /**
-     * Compiles the operations.
+     * Compiles the operations with the meaning that they have in a feature version.
      *
      * @throws GrapeException if an operation does not fit the schema
      */
-    public CompiledBatch(List<Update> operations, CollectionSchema schema) {
+    public CompiledBatch(List<Update> operations, CollectionSchema schema, int featureVersion) {
         this.schema = schema;
-        compiler = CompiledFilter.compiler(schema);
+        this.featureVersion = featureVersion;
+        compiler = CompiledFilter.compiler(schema, featureVersion);
         for (int order = 0; order < operations.size(); order++) {
             Update operation = operations.get(order);
             Updates.checkSharding(operation, schema);
@@ -131,6 +133,11 @@ public final class CompiledBatch {
             }
             add(order, null, operation);
         }
+    }
+
+    /** Returns the feature version that defines the meaning of the operations. */
+    public int featureVersion() {
+        return featureVersion;
     }
 
     /** Returns the stored ids that the operations list, in order of first mention. */

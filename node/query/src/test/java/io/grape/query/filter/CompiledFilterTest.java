@@ -6,9 +6,11 @@ import io.grape.model.GeoPoint;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.PointId;
+import io.grape.model.TextAnalysis;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
+import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.where.WhereParser;
 import java.util.Collections;
@@ -25,7 +27,10 @@ class CompiledFilterTest {
     private static final CollectionSchema SCHEMA = CollectionSchema.empty()
             .withVector("v", VectorSpec.sparse())
             .withIndex("a.t", IndexType.TEXT)
-            .withIndex("a[].t", IndexType.TEXT);
+            .withIndex("a.c", PayloadIndex.text(TextAnalysis.DEFAULT.tokenizer(TextAnalysis.Tokenizer.CODE)))
+            .withIndex("a[].t", IndexType.TEXT)
+            .withIndex("a[].n", PayloadIndex.of(IndexType.TEXT).nested("a"))
+            .withIndex("a[].k", PayloadIndex.of(IndexType.INTEGER).nested("a[]"));
 
     /** Each case lists values of the field "a" that match and values that do not. A dash omits the field. */
     @ParameterizedTest
@@ -36,7 +41,7 @@ class CompiledFilterTest {
             a in ('x', 'y') or a in () | "x"; ["z","y"] | "X"; []
             a except ('a') | ""; {}; ["a","b"]; 1; [["a"]] | -; null; []; [null]; "a"
             a is empty | -; null; [] | [null]; ""; {}; 0
-            a is null | null | -; []; [null]
+            a is null | null; [null]; [1,null] | -; []; [[null]]
             count(a) = 0 | -; null; [] | [null]; ""; {}
             count(a[].b) = 2 | [{"b":[1,2]},{"b":1}] | [{"b":1},{"b":1}]
             a between 0 and 2 | -0.0; 2; [9,1.5] | [-1,3]; "1"; 2.0000001
@@ -44,11 +49,22 @@ class CompiledFilterTest {
             a > '2024-05-17' | "2024-05-17 00:01"; "2024-05-16T23:00:00-02" | "2024-05-17T00:00:00.0000009Z"; "x"; 2e15
             a.b = 1 or a[1] = 2 | {"b":1}; [0,2] | [{"b":1}]; [2]; {"1":2}
             a starts with 'ab' | "ab"; ["abc"] | "Ab"; "cab"
-            a contains 'd fo' | "red fox" | "RED FOX"; "fo d"
-            a contains any ' ox  z' | "fox" | "o x"; ""
+            a contains 'RED fox' | "fox, red"; ["x","red_FOX"] | "red foxes"; ["red","fox"]
+            a contains any ' ox  straße ΟΔΟΣ' or a contains '?' | "Ox"; "οδος" | "fox"; "STRASSE"; ""; "?"
+            a contains phrase 'red, FOX' | "a red red fox" | "fox red"; ["red","fox"]
+            a contains substring 'd fo' | "red fox"; [1,"d fo"] | "RED FOX"; "fo d"
+            a contains substring '' | ""; ["x"] | -; 1; null; []
+            a.c contains 'HTTPServer' | {"c":"server_http"}; {"c":"httpServer"} | {"c":"httpserver"}
+            a.c contains phrase 'httpserver' | {"c":"HTTPServer"}; {"c":"http_server"} | {"c":"http server"}
+            a.c contains phrase 'server go' | {"c":"HTTPServer go"}; {"c":"serverGo"} | {"c":"goServer"}
+            a.c contains phrase 'httpserver go' | {"c":"httpserver go"} | {"c":"HTTPServer go"}
             a.t contains 'Red fox' | {"t":"FOX, red"}; {"t":["red","fox"]} | {"t":"Red foxes"}
             a.t contains any 'red fox' or a.t contains '?' | {"t":"Fox"} | {"t":"foxes?"}
             a.t contains phrase 'red fox' | {"t":"red red, Fox"} | {"t":"fox red"}; {"t":["red","fox"]}
+            a[].t contains 'red pear' | [{"t":"red apple"},{"t":"pear"}] | [{"t":"red"}]
+            a[].n contains 'red pear' | [{},{"n":["red","pear"]}] | [{"n":"red apple"},{"n":"pear"}]; -
+            a[].n contains 'red' and a[].n contains 'pear' | [{"n":"red"},{"n":"pear"}] | [{"n":"red"}]
+            a[].k is empty | [{}]; [{"k":1},{"k":null}]; [{"k":1},{"k":[]}] | -; null; []; [1]; {}; [{"k":"x"},1]
             nested(a, t contains 'FOX') | [{"t":"fox"}] | [{"t":"FOXES"}]
             nested(a, b = 1 and c != 2) | [{"c":2},{"b":1}] | [{"b":1,"c":2},{}]; {"b":1}; [[{"b":1}]]
             nested(a[], nested(b, c is empty)) | [{"b":[{}]}] | [{"b":[]}]; [{"b":[1]}]; -

@@ -29,6 +29,9 @@ final class RandomData {
             "red fox",
             "The Foxes, red",
             "théory",
+            "redFox",
+            "redfox",
+            "A-0",
             "\0",
             "\ud83d",
             "\ud83d\ude00",
@@ -64,8 +67,11 @@ final class RandomData {
                                 TextAnalysis.DEFAULT.maxTokenLength(3)))
                         .tokenizer(pick(List.of(TextAnalysis.Tokenizer.values())));
                 if (random.nextInt(8) > 0) {
+                    PayloadIndex index = type == IndexType.TEXT
+                            ? PayloadIndex.text(analysis).scoring(random.nextBoolean())
+                            : PayloadIndex.of(type);
                     schema = schema.withIndex(
-                            path, type == IndexType.TEXT ? PayloadIndex.text(analysis) : PayloadIndex.of(type));
+                            path, path.startsWith("n") && random.nextBoolean() ? index.nested("n") : index);
                 }
             }
         }
@@ -124,7 +130,11 @@ final class RandomData {
         GeoPoint corner = location();
         return switch (usually(type)) {
             case KEYWORD, UUID ->
-                pick(List.of(field.in(strings), field.except(strings), field.startsWith(pick(STRINGS))));
+                pick(List.of(
+                        field.in(strings),
+                        field.except(strings),
+                        field.startsWith(pick(STRINGS)),
+                        field.substring(pick(STRINGS))));
             case INTEGER -> pick(List.of(field.in(integers), field.except(integers), range));
             case FLOAT -> pick(List.of(range, range, field.in(integers), field.except(integers)));
             case BOOL -> field.eq(random.nextBoolean());

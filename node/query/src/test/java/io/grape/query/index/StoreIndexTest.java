@@ -3,10 +3,12 @@ package io.grape.query.index;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.PayloadPath;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
+import io.grape.model.schema.PayloadIndex;
 import io.grape.model.where.WhereParser;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.query.StoreView;
@@ -15,6 +17,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -348,5 +351,31 @@ class StoreIndexTest {
             searcher.facet(PayloadPath.parse("tag"), tagged, facets::put);
             return assertThat(facets).isEqualTo(Map.of("t1", 1000L));
         });
+    }
+
+    @Test
+    void cachedResultsDoNotSurviveAChangeOfMeaning(@TempDir Path own) throws IOException {
+        try (IndexFixture nulls = new IndexFixture(own, IndexFixture.BASE_SCHEMA.withIndex("a", IndexType.KEYWORD))) {
+            nulls.store.put(IndexFixture.row(1, "{\"a\":[null]}"));
+            nulls.store.publish();
+            nulls.task.indexBatch(1);
+            for (int version : List.of(FeatureVersion.BASELINE, FeatureVersion.V5)) {
+                try (StoreView view = nulls.store.newView().begin();
+                        PayloadSearcher searcher =
+                                nulls.index.searcher(view, nulls.schema, version, HiddenShards.NONE, _ -> {})) {
+                    assertThat(searcher.select(Filter.field("a").isNull())
+                                    .rows()
+                                    .isEmpty())
+                            .isEqualTo(version < FeatureVersion.V5);
+                }
+            }
+        }
+    }
+
+    @Test
+    void fieldsOfRelease040KeepTheirNamesSoThatAnUpgradeRebuildsNothing() {
+        assertThat(IndexedField.of(PayloadPath.parse("a"), PayloadIndex.of(IndexType.TEXT))
+                        .name())
+                .isEqualTo("b9aab6a4-a2b3-33fc-9797-cdaa231c6170");
     }
 }

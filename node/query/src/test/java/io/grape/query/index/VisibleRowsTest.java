@@ -2,6 +2,7 @@ package io.grape.query.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
@@ -123,7 +124,8 @@ class VisibleRowsTest {
 
     private void readPage(HiddenShards hidden) {
         try (StoreView view = fixture.store.newView().begin();
-                PayloadSearcher searcher = fixture.index.searcher(view, fixture.schema, hidden, cost -> work += cost)) {
+                PayloadSearcher searcher = fixture.index.searcher(
+                        view, fixture.schema, FeatureVersion.LATEST, hidden, cost -> work += cost)) {
             List<Integer> expected = scan(view, row -> isShown(view, hidden, row) && isPoint(view, row));
             assertThat(drain(searcher.visible().ascendingIds(PointId.of(0))))
                     .isNotEmpty()
@@ -158,7 +160,8 @@ class VisibleRowsTest {
     }
 
     private void check(StoreView view, HiddenShards hidden, List<StoredIds> keys) {
-        try (PayloadSearcher searcher = fixture.index.searcher(view, fixture.schema, hidden, WorkMeter.UNLIMITED)) {
+        try (PayloadSearcher searcher =
+                fixture.index.searcher(view, fixture.schema, FeatureVersion.LATEST, hidden, WorkMeter.UNLIMITED)) {
             IntPredicate isShown = row -> isShown(view, hidden, row);
             checkReads(view, searcher, isShown);
             for (int count = 0; hasKeys && count <= keys.size(); count++) {

@@ -8,6 +8,8 @@ import io.grape.model.filter.Filter;
 import io.grape.model.query.Expression;
 import io.grape.model.query.Query;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.query.index.PayloadSearcher;
+import io.grape.query.index.StoreIndex;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Row;
@@ -34,8 +36,9 @@ class FormulaScorerTest {
                     .reset(0, 1, 1)
                     .putPayload(Payloads.toBytes(Payloads.of(Map.of("n", 7, "text", "x".repeat(1 << 20))))));
             store.publish();
-            try (StoreView view = store.newView().begin()) {
-                StageContext context = new StageContext(view, CollectionSchema.empty(), null, _ -> {}, true);
+            try (StoreView view = store.newView().begin();
+                    PayloadSearcher searcher = StoreIndex.NONE.searcher(view, CollectionSchema.empty(), _ -> {})) {
+                StageContext context = new StageContext(view, CollectionSchema.empty(), searcher, _ -> {}, true);
                 long before = threads.getCurrentThreadAllocatedBytes();
 
                 double score = new FormulaScorer(context, formula, List.of()).applyAsDouble(view.find(0, 1));

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -60,7 +61,8 @@ final class GoldenTokens {
         String unicode =
                 IntStream.range(0, 0x40000).mapToObj(Character::toString).collect(Collectors.joining(" "));
         List<String> lines = new ArrayList<>();
-        for (TextAnalysis.Tokenizer tokenizer : TextAnalysis.Tokenizer.values()) {
+        for (TextAnalysis.Tokenizer tokenizer :
+                EnumSet.range(TextAnalysis.Tokenizer.WORD, TextAnalysis.Tokenizer.MULTILINGUAL)) {
             TextAnalysis base = TextAnalysis.DEFAULT.tokenizer(tokenizer);
             Map<String, TextAnalysis> variants = Map.of(
                     "default",

@@ -10,11 +10,14 @@ import io.grape.model.TextAnalysis.Tokenizer;
 import io.grape.model.Vector;
 import io.grape.platform.testing.GoldenFiles;
 import java.io.IOException;
+import java.text.Normalizer;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TextAnalyzerTest {
     @Test
@@ -142,5 +145,28 @@ class TextAnalyzerTest {
                 .hasSize(31);
         assertThat(analyzer.documentTokens("\ufdfa")).containsExactly("\ufdfa");
         assertThatThrownBy(() -> analyzer.queryTokens("中".repeat(600_000))).hasMessageContaining("500000 tokens");
+    }
+
+    /** The tokens are those of Qdrant Edge 0.9. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            HTTPServer2Go | http server2 go httpserver2go
+            parse_URLs | parse urls parseurls
+            std::io __init__ _ | std io init
+            URLsFoo URLsfoo URLs2 | urls foo urlsfoo ur lsfoo urlsfoo urls2
+            get_fooBar_ | get foo bar foobar getfoobar
+            0xFF_00 2Go _2Go | 0xff00 2go 2 go 2go
+            AB中c ÉcoleÉté | a b中c ab中c école été écoleété
+            """)
+    void codeTokenizerSplitsIdentifiers(String text, String tokens) {
+        TextAnalysis code = TextAnalysis.DEFAULT.tokenizer(TextAnalysis.Tokenizer.CODE);
+        for (TextAnalyzer analyzer : List.of(new TextAnalyzer(code), TextAnalyzer.forBm25(code))) {
+            assertThat(analyzer.documentTokens(text)).containsExactly(tokens.split(" "));
+            assertThat(analyzer.rankingTokens(text)).containsExactly(tokens.split(" "));
+        }
+        assertThat(new TextAnalyzer(code).documentTokens(Normalizer.normalize(text, Normalizer.Form.NFD)))
+                .containsExactly(tokens.split(" "));
+        assertThat(new TextAnalyzer(code.lowercase(false)).documentTokens("get_fooBar"))
+                .containsExactly("get", "foo", "Bar");
     }
 }

@@ -53,6 +53,8 @@ record NaiveFilter(Map<String, IndexType> indexes, NaiveCollection.Stored point,
                 elements.anyMatch(value -> value != null && !isListed(value, except.values()));
             case Filter.MatchPrefix match ->
                 only(String.class, elements).anyMatch(text -> text.startsWith(match.prefix()));
+            case Filter.MatchSubstring match ->
+                only(String.class, elements).anyMatch(text -> text.contains(match.substring()));
             case Filter.MatchText match ->
                 testText(match, only(String.class, elements).toList());
             case Filter.Range range ->
@@ -67,7 +69,7 @@ record NaiveFilter(Map<String, IndexType> indexes, NaiveCollection.Stored point,
                         ? within(0L, count.bounds())
                         : values.stream().anyMatch(value -> within(count(value), count.bounds()));
             case Filter.IsEmpty _ -> values.stream().allMatch(value -> count(value) == 0);
-            case Filter.IsNull isNull -> (isNull.inArrays() ? elements : values.stream()).anyMatch(Objects::isNull);
+            case Filter.IsNull _ -> elements.anyMatch(Objects::isNull);
             case Filter.GeoRadius circle ->
                 locations(elements).anyMatch(at -> meters(at, circle.center()) < circle.radiusMeters());
             case Filter.GeoBox box -> locations(elements).anyMatch(at -> inBox(at, box.topLeft(), box.bottomRight()));
@@ -96,12 +98,12 @@ record NaiveFilter(Map<String, IndexType> indexes, NaiveCollection.Stored point,
     }
 
     private boolean testText(Filter.MatchText match, List<String> strings) {
-        if (indexes.get(prefix + match.path()) != IndexType.TEXT) {
-            List<String> parts =
-                    match.mode() == Filter.TextMode.ANY ? List.of(match.text().split(" ")) : List.of(match.text());
-            return !match.text().isBlank()
-                    && strings.stream().anyMatch(text -> parts.stream().anyMatch(text::contains));
-        }
+        return indexes.get(prefix + match.path()) == IndexType.TEXT
+                ? testTokens(match, strings)
+                : strings.stream().anyMatch(text -> testTokens(match, List.of(text)));
+    }
+
+    private static boolean testTokens(Filter.MatchText match, List<String> strings) {
         List<String> wanted = tokens(match.text());
         List<String> present = tokens(String.join(" ", strings));
         return !wanted.isEmpty()

@@ -252,7 +252,9 @@ final class RandomRequests {
                     default ->
                         type == IndexType.INTEGER
                                 ? range.get()
-                                : field.startsWith(pick(List.of("", "red", "f", "zü", "0")));
+                                : oneIn(2)
+                                        ? field.substring(pick(List.of("ed", "d f", "R")))
+                                        : field.startsWith(pick(List.of("", "red", "f", "zü", "0")));
                 };
             case FLOAT -> range.get();
             case BOOL -> field.eq(oneIn(2));

@@ -133,7 +133,8 @@ public final class CandidateScan {
         Pass(Collection collection, long index) {
             this.collection = collection;
             found = new Candidates.Builder(index);
-            batch = new CompiledBatch(operations, collection.schema());
+            batch = new CompiledBatch(
+                    operations, collection.schema(), group.data().featureVersion());
             examined = new ExaminedRows(batch, collection);
             rows = examined.iterator();
             view = collection.store().newView();

@@ -66,7 +66,7 @@ final class DamageCheck {
         try (StoreView view = store.newView()) {
             DamageCheck check = new DamageCheck(collection, store.points().damage(), view.begin());
             check.verifyEditedPoints(operations);
-            check.tryOnDamagedPoints(operations);
+            check.tryOnDamagedPoints(operations, state.featureVersion());
         } catch (DamagedPointException needed) {
             throw DamagedPoints.error(collection, needed);
         } catch (VectorsException ex) {
@@ -122,12 +122,12 @@ final class DamageCheck {
         }
     }
 
-    private void tryOnDamagedPoints(List<Update> operations) {
+    private void tryOnDamagedPoints(List<Update> operations, int featureVersion) {
         if (damage.isEmpty()) {
             return;
         }
         // Operations that do not fit the schema are rejected here with the error that apply would give.
-        CompiledBatch batch = new CompiledBatch(operations, collection.schema());
+        CompiledBatch batch = new CompiledBatch(operations, collection.schema(), featureVersion);
         batch.listedIds().forEach(id -> tryOn(id, batch));
         if (!batch.scans().isEmpty()) {
             List<DamagedPointException> points = collection.store().damagedPoints(MAX_FILTERED_POINTS + 1);

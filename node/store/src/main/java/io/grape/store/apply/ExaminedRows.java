@@ -2,6 +2,7 @@ package io.grape.store.apply;
 
 import io.grape.model.filter.Filter;
 import io.grape.model.key.StoredIds;
+import io.grape.query.index.HiddenShards;
 import io.grape.query.index.PayloadSearcher;
 import io.grape.query.index.RowSelection;
 import io.grape.query.trace.PlanText;
@@ -84,7 +85,10 @@ public final class ExaminedRows {
     }
 
     private void addPossibleMatches(StoreView view, Filter filter, @Nullable StoredIds key, WorkMeter meter) {
-        try (PayloadSearcher searcher = collection.store().payloadIndex().searcher(view, collection.schema(), meter)) {
+        try (PayloadSearcher searcher = collection
+                .store()
+                .payloadIndex()
+                .searcher(view, collection.schema(), batch.featureVersion(), HiddenShards.NONE, meter)) {
             RowSelection selection = (key == null ? searcher : searcher.withinKeys(List.of(key))).select(filter);
             rows.or(selection.scanCandidates());
             usedIndexes.addAll(selection.indexes());

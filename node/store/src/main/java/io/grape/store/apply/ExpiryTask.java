@@ -38,8 +38,7 @@ final class ExpiryTask implements EntryTask {
         this.index = index;
         this.writer = state.beginWrite(collection, index);
         this.state = state;
-        this.isExpired =
-                CompiledFilter.compiler(collection.schema()).apply(ExpiryBatch.expiredAt(field, batch.nowMs()));
+        this.isExpired = CompiledFilter.compile(ExpiryBatch.expiredAt(field, batch.nowMs()), collection.schema());
     }
 
     /** Returns the work of an entry, of which there is none if the schema has changed since the leader read it. */

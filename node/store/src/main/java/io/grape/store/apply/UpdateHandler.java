@@ -65,7 +65,7 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
         }
         CompiledBatch batch;
         try {
-            batch = new CompiledBatch(operations, collection.schema());
+            batch = new CompiledBatch(operations, collection.schema(), state.featureVersion());
         } catch (GrapeException invalid) {
             outcome.finishRejected(invalid);
             return;
@@ -77,7 +77,9 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
         var examined = new ExaminedRows(batch, collection);
         if (batch.hasConditionalScan()) {
             Candidates candidates = Candidates.of(request);
-            boolean usesCandidates = candidates != null && examined.tryUse(candidates);
+            // Before an activation, the leader may have evaluated the filters with another meaning.
+            boolean usesCandidates =
+                    candidates != null && candidates.index() >= state.activationIndex() && examined.tryUse(candidates);
             state.onFilteredWrite(!usesCandidates);
         }
         trace.pause();

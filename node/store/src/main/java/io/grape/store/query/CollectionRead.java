@@ -25,6 +25,7 @@ final class CollectionRead {
     private @Nullable StoreView view;
     private int groupId;
     private long index;
+    private int featureVersion;
 
     CollectionRead(QueryContext context) {
         this.context = context;
@@ -43,6 +44,7 @@ final class CollectionRead {
         collection = found;
         groupId = group.groupId();
         index = group.appliedIndex().getAsLong();
+        featureVersion = group.data().featureVersion();
         return found.matchesName(request.nameHash()) ? ErrorCode.OK : ErrorCode.STALE_CATALOG;
     }
 
@@ -72,7 +74,9 @@ final class CollectionRead {
     /** Opens a searcher that evaluates filters on the visible rows of the snapshot. */
     PayloadSearcher searcher(ReadMeter meter) {
         Collection target = collection();
-        return target.store().payloadIndex().searcher(view(), target.schema(), ownership.hidden(target), meter);
+        return target.store()
+                .payloadIndex()
+                .searcher(view(), target.schema(), featureVersion, ownership.hidden(target), meter);
     }
 
     @HotPath

@@ -81,6 +81,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     private long timeAdvances;
     private long appliedWork;
     private long lastWriteIndex;
+    private long activationIndex;
 
     /** Creates the state before the first entry. {@code replies} receives the outcome of each write. */
     protected StateMachine(ReplicaStores stores, Replies replies, StateLimits limits) {
@@ -146,6 +147,11 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     @HotPath
     public int featureVersion() {
         return featureVersion;
+    }
+
+    /** Returns a log index after which the feature version has not changed. Apply thread only. */
+    public long activationIndex() {
+        return activationIndex;
     }
 
     /** Returns the corruption status, which is not replicated. Thread-safe. */
@@ -243,6 +249,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
         stores.updatedBytes().set(bytes.getLong());
         setLimits(StateCodec.decodeLimits(bytes));
         featureVersion = savedFeatureVersion;
+        activationIndex = appliedIndex;
         version = 2 * appliedIndex;
     }
 
@@ -380,6 +387,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
                 .featureVersion();
         if (next > featureVersion && mayActivate(next)) {
             featureVersion = requireSupported(next);
+            activationIndex = index;
         }
     }
 

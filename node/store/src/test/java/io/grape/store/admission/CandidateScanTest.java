@@ -5,14 +5,17 @@ import static io.grape.model.update.Selector.where;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.AlterCollectionEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
+import io.grape.model.filter.Filter;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.log.UpdateBatches;
 import io.grape.model.schema.CollectionSchema;
@@ -31,6 +34,7 @@ import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Row;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -129,6 +133,32 @@ class CandidateScanTest {
         indexTitle();
 
         assertThat(payloadsRead(delete, 1)).isPositive();
+        assertThat(replica.machine.filteredWriteScans()).isOne();
+    }
+
+    @Test
+    void filtersChangeTheirMeaningAtTheActivation() {
+        Update upsert = Update.upsert(
+                Point.of(1).payload(Map.of("title", "ALIEN")),
+                Point.of(2).payload(Map.of("title", "aliens", "tags", Arrays.asList("a", null))),
+                Point.of(3).payload(Map.of("title", "salient")));
+        Update byText = Update.delete(where(field("title").text("alien")));
+        Update byNull = Update.delete(where(Filter.not(field("tags").isNull())));
+        apply(request(upsert));
+        payloadsRead(scanned(byText), 2);
+        apply(request(upsert));
+        payloadsRead(scanned(byNull), 3);
+        apply(request(upsert));
+        RequestView inFlight = scanned(byText);
+
+        var activate = new ActivateFeatureVersionEncoder()
+                .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
+                .featureVersion(FeatureVersion.V5);
+        replica.apply(activate.buffer(), activate.limit());
+
+        payloadsRead(inFlight, 1);
+        apply(request(upsert));
+        payloadsRead(scanned(byNull), 2);
         assertThat(replica.machine.filteredWriteScans()).isOne();
     }
 

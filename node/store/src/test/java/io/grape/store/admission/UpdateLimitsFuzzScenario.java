@@ -69,6 +69,7 @@ class UpdateLimitsFuzzScenario {
                     text("a", "a", 4_000_000),
                     32,
                     _ -> field("a").text("a".repeat(30) + "ba")),
+            filter("substring", text("a", "a", 4_000_000), 32, _ -> field("a").substring("a".repeat(30) + "ba")),
             filter("any word", STRINGS, 1, _ -> field("a").textAny(words(140_000, ""))),
             filter(
                     "tokens",

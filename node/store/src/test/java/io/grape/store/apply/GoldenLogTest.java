@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A failure means that replay or a mixed cluster would diverge. Fix the code, never the file. */
 class GoldenLogTest {
     @ParameterizedTest
-    @ValueSource(strings = {"log-writes.tsv", "log-features.tsv"})
+    @ValueSource(strings = {"log-writes.tsv", "log-features.tsv", "log-filters-5.tsv"})
     void entriesOfAReleaseKeepTheirOutcomes(String file, @TempDir Path directory) throws IOException {
         try (GoldenLog log = new GoldenLog(directory)) {
             for (String line : GoldenFiles.lines(file)) {
@@ -40,7 +40,7 @@ class GoldenLogTest {
     @Test
     void entriesCoverEveryKindOfOperationConditionAndVector() throws Exception {
         Set<Object> kinds = new HashSet<>();
-        for (String file : List.of("log-writes.tsv", "log-features.tsv")) {
+        for (String file : List.of("log-writes.tsv", "log-features.tsv", "log-filters-5.tsv")) {
             for (byte[] body : GoldenLog.updateBodies(file)) {
                 if (body.length < 10_000) {
                     collectKinds(LogDecoder.updates(body), kinds);
