@@ -257,7 +257,7 @@ public final class ChangeFeed {
                 shards.set(
                         router.table().shardOf(request.collectionId(), row.id().high(), 0));
             } else if (point != null) {
-                points.add(new Hit(point.id(), 0, 1, Payloads.empty(), Map.of(), null, point.key()));
+                points.add(new Hit(point.id(), 0, 1, Payloads.empty(), Map.of(), null, point.key(), List.of()));
             } else {
                 points.add(idOnly(row.id()));
             }

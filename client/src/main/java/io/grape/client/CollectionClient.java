@@ -4,6 +4,7 @@ import io.grape.client.admin.CompactionResult;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Consistency;
 import io.grape.client.collection.CountResult;
+import io.grape.client.collection.QueryOutcome;
 import io.grape.client.collection.QueryResult;
 import io.grape.client.collection.ScrollPage;
 import io.grape.client.collection.WriteResult;
@@ -17,6 +18,7 @@ import io.grape.client.internal.query.Coordinator;
 import io.grape.client.internal.routing.FutureReply;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
@@ -213,6 +215,30 @@ public final class CollectionClient {
     public CompletableFuture<List<QueryResult>> queryBatchAsync(List<QueryRequest> requests) {
         List<QueryRequest> copy = List.copyOf(requests);
         return readAsync(null, call -> call.queryBatch(copy));
+    }
+
+    /**
+     * Like {@link #queryBatch}, but a faulty query, such as one by an unknown point, fails alone. A timeout, an unavailable
+     * group or strict mode still fails the call.
+     *
+     * @return one outcome per query, in order
+     */
+    public List<QueryOutcome> queryEach(List<QueryRequest> requests) {
+        try {
+            return queryBatch(requests).stream()
+                    .map(result -> new QueryOutcome(result.hits(), null))
+                    .toList();
+        } catch (GrapeException failure) {
+            QueryOutcome failed = QueryOutcome.failed(failure);
+            if (failure.code() == ErrorCode.UNKNOWN_COLLECTION) {
+                describe(); // Throws if it is this collection, and not one in which a query looks points up.
+            }
+            return requests.size() == 1
+                    ? List.of(failed)
+                    : requests.stream()
+                            .map(request -> queryEach(List.of(request)).getFirst())
+                            .toList();
+        }
     }
 
     /**

@@ -49,7 +49,7 @@ public record PointId(long high, long low) implements VectorInput, Comparable<Po
 
     /** Parses an unsigned decimal number or a UUID. */
     public static PointId parse(String text) {
-        UUID uuid = tryParseUuid(text);
+        UUID uuid = tryParseUuidId(text);
         try {
             return uuid != null ? of(uuid) : of(Long.parseUnsignedLong(text));
         } catch (NumberFormatException notANumber) {
@@ -66,6 +66,12 @@ public record PointId(long high, long low) implements VectorInput, Comparable<Po
         }
         String digits = matcher.group(1).replace("-", "");
         return new UUID(HexFormat.fromHexDigitsToLong(digits, 0, 16), HexFormat.fromHexDigitsToLong(digits, 16, 32));
+    }
+
+    /** Like {@link #tryParseUuid}, but also in braces. Payload values are not, because committed filters depend on that. */
+    public static @Nullable UUID tryParseUuidId(String text) {
+        boolean hasBraces = text.startsWith("{") && text.endsWith("}");
+        return tryParseUuid(hasBraces ? text.substring(1, text.length() - 1) : text);
     }
 
     /** Returns whether this id is a UUID. */

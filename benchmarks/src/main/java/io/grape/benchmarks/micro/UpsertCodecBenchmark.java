@@ -1,6 +1,7 @@
 package io.grape.benchmarks.micro;
 
 import io.grape.gateway.grpc.RequestTrees;
+import io.grape.gateway.grpc.UnknownFields;
 import io.grape.gateway.http.JsonBody;
 import io.grape.model.json.Trees;
 import io.grape.model.json.UpdateCodec;
@@ -101,7 +102,8 @@ public class UpsertCodecBenchmark {
     }
 
     private JsonNode parseProtobuf() {
-        JsonNode request = RequestTrees.parse(protobuf, Points.UpsertPoints.getDescriptor(), true, _ -> {});
+        JsonNode request = RequestTrees.parse(
+                protobuf, Points.UpsertPoints.getDescriptor(), true, UnknownFields.IGNORED_IF_ZERO, _ -> {});
         return ((ObjectNode) request).without("collection_name");
     }
 

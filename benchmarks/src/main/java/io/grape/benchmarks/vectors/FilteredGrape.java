@@ -2,11 +2,8 @@ package io.grape.benchmarks.vectors;
 
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.model.Payloads;
-import io.grape.model.Vector;
 import io.grape.model.query.PayloadSelector;
-import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
-import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
@@ -138,19 +135,12 @@ final class FilteredGrape implements AutoCloseable {
     }
 
     private StageResult.Points execute(FilteredWorkload.Search search, int ef, boolean exact) {
-        QueryRequest request = new QueryRequest(
-                new Query.Nearest(Vector.dense(search.query()), null),
-                List.of(),
-                Vector.DEFAULT_NAME,
-                search.grape(),
-                ef,
-                exact,
-                null,
-                FilteredWorkload.K,
-                0,
-                PayloadSelector.NONE,
-                VectorSelector.NONE,
-                null);
+        QueryRequest request = QueryRequest.nearest(search.query())
+                .filter(search.grape())
+                .ef(ef)
+                .exact(exact)
+                .limit(FilteredWorkload.K)
+                .withPayload(PayloadSelector.NONE);
         try (PayloadSearcher searcher = payloadIndex.searcher(view.begin(), schema, WorkMeter.UNLIMITED)) {
             StageContext context = new StageContext(view, schema, searcher, WorkMeter.UNLIMITED, true);
             return (StageResult.Points) new StageExecutor(context, FilteredWorkload.K, Integer.MAX_VALUE, _ -> {})

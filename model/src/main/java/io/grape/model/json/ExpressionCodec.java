@@ -11,6 +11,9 @@ final class ExpressionCodec {
     private static final String[] OPERATORS = {
         "sum",
         "mult",
+        "max",
+        "min",
+        "acosh",
         "neg",
         "abs",
         "sqrt",
@@ -44,6 +47,8 @@ final class ExpressionCodec {
             case Expression.Sum sum -> Trees.object("sum", Trees.array(sum.terms(), ExpressionCodec::encode));
             case Expression.Product product ->
                 Trees.object("mult", Trees.array(product.factors(), ExpressionCodec::encode));
+            case Expression.Extremum extremum ->
+                Trees.object(extremum.isMax() ? "max" : "min", Trees.array(extremum.terms(), ExpressionCodec::encode));
             case Expression.Unary unary -> Trees.object(Trees.name(unary.operator()), encode(unary.operand()));
             case Expression.Power power ->
                 Trees.object(
@@ -80,6 +85,7 @@ final class ExpressionCodec {
         return switch (operator) {
             case "sum" -> new Expression.Sum(in.list(ExpressionCodec::decode));
             case "mult" -> new Expression.Product(in.list(ExpressionCodec::decode));
+            case "max", "min" -> new Expression.Extremum(operator.equals("max"), in.list(ExpressionCodec::decode));
             case "pow" -> new Expression.Power(decode(in.get("base")), decode(in.get("exponent")));
             case "div" ->
                 new Expression.Divide(

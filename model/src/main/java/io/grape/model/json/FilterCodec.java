@@ -138,7 +138,8 @@ public final class FilterCodec {
         Input some = in.get("min_should");
         if (some.isPresent()) {
             all.add(FilterRules.check(new Filter.AtLeast(
-                    some.get("min_count").count(), some.get("conditions").list(FilterCodec::condition))));
+                    some.having("conditions", "min_count").get("min_count").count(),
+                    some.get("conditions").list(FilterCodec::condition))));
         }
         return FilterRules.checkSize(Filter.allOf(all));
     }
@@ -158,14 +159,16 @@ public final class FilterCodec {
             case "has_id" -> FilterRules.check(Filter.hasId(body.list(PointCodec::id)));
             case "has_vector" -> Filter.hasVector(body.string());
             case "slice" -> {
-                Input total = body.get("total");
+                Input total = body.having("total", "index").get("total");
                 total.require(total.count() > 0, "a positive integer");
                 yield FilterRules.check(
                         Filter.slice(total.count(), body.get("index").count()));
             }
-            case "is_empty" -> new Filter.IsEmpty(body.get("key").path());
-            case "is_null" -> new Filter.IsNull(body.get("key").path(), false);
-            default -> FilterRules.checkSize(new Filter.Nested(body.get("key").path(), clauses(body.get("filter"))));
+            case "is_empty" -> new Filter.IsEmpty(body.having("key").get("key").path());
+            case "is_null" -> new Filter.IsNull(body.having("key").get("key").path(), false);
+            default ->
+                FilterRules.checkSize(new Filter.Nested(
+                        body.having("key", "filter").get("key").path(), clauses(body.get("filter"))));
         };
     }
 
@@ -204,12 +207,19 @@ public final class FilterCodec {
             case "values_count" -> new Filter.ValuesCount(path, bounds(in, Input::integer));
             case "geo_radius" ->
                 new Filter.GeoRadius(
-                        path, location(in.get("center")), in.get("radius").float64());
+                        path,
+                        location(in.having("center", "radius").get("center")),
+                        in.get("radius").float64());
             case "geo_bounding_box" ->
-                new Filter.GeoBox(path, location(in.get("top_left")), location(in.get("bottom_right")));
+                new Filter.GeoBox(
+                        path,
+                        location(in.having("top_left", "bottom_right").get("top_left")),
+                        location(in.get("bottom_right")));
             case "geo_polygon" ->
                 new Filter.GeoPolygon(
-                        path, ring(in.get("exterior")), in.get("interiors").optionalList(FilterCodec::ring));
+                        path,
+                        ring(in.having("exterior", "interiors").get("exterior")),
+                        in.get("interiors").optionalList(FilterCodec::ring));
             case "is_empty" -> in.bool() ? new Filter.IsEmpty(path) : hasValue(path);
             default -> in.bool() ? new Filter.IsNull(path, true) : Filter.not(new Filter.IsNull(path, true));
         };
@@ -224,7 +234,7 @@ public final class FilterCodec {
 
     private static Filter match(PayloadPath path, Input in) {
         String kind = in.variant("value", "any", "except", "prefix", "substring", "text", "text_any", "phrase");
-        Input operand = in.get(kind);
+        Input operand = in.having(kind).get(kind);
         Field field = new Field(path);
         return switch (kind) {
             case "value" -> new Filter.Match(path, operand.key());
@@ -248,7 +258,7 @@ public final class FilterCodec {
     }
 
     private static List<GeoPoint> ring(Input in) {
-        return in.get("points").list(FilterCodec::location);
+        return in.having("points").get("points").list(FilterCodec::location);
     }
 
     static GeoPoint location(Input in) {

@@ -31,15 +31,22 @@ public final class Input {
     /** At the root, the paths parsed so far. A large filter repeats a few of them. */
     private @Nullable Map<String, PayloadPath> paths;
 
-    /** In a {@link #stored} tree, the members that the decoder has asked for, by object. Null in a request. */
+    private final boolean isStored;
+
+    /** For {@link #rejectIgnored}, the members that the decoder has asked for, by object; otherwise null. */
     private final @Nullable Map<JsonNode, Set<String>> readMembers;
 
     private Input(JsonNode node, Input parent, Object step) {
-        this(node, parent, step, parent.readMembers);
+        this(node, parent, step, parent.isStored, parent.readMembers);
     }
 
     private Input(
-            JsonNode node, @Nullable Input parent, Object step, @Nullable Map<JsonNode, Set<String>> readMembers) {
+            JsonNode node,
+            @Nullable Input parent,
+            Object step,
+            boolean isStored,
+            @Nullable Map<JsonNode, Set<String>> readMembers) {
+        this.isStored = isStored;
         this.readMembers = readMembers;
         this.node = node;
         this.parent = parent;
@@ -48,17 +55,28 @@ public final class Input {
 
     /** Returns the position of the root of {@code tree}. */
     public static Input of(JsonNode tree) {
-        return new Input(tree, null, "", null);
+        return new Input(tree, null, "", false, null);
     }
 
     /** Returns the root of a tree in the form that the log and files hold, to which no {@link #checked} rule applies. */
     public static Input stored(JsonNode tree) {
-        return new Input(tree, null, "", new IdentityHashMap<>());
+        return new Input(tree, null, "", true, new IdentityHashMap<>());
     }
 
     /** Runs a rule on a value that was decoded from a request, so that errors are reported in the order of decoding. */
     <T> T checked(T value, UnaryOperator<T> rule) {
-        return readMembers == null ? rule.apply(value) : value;
+        return isStored ? value : rule.apply(value);
+    }
+
+    /** Decodes the value. In a request, it must have no member that the decoder ignores. */
+    <T> T whole(Function<Input, T> decoder) {
+        if (isStored) {
+            return decoder.apply(this);
+        }
+        Input tracked = new Input(node, parent, step, false, new IdentityHashMap<>());
+        T value = decoder.apply(tracked);
+        tracked.rejectIgnored();
+        return value;
     }
 
     /** Rejects the members of a {@link #stored} tree that its decoder has ignored. An object that it took whole has none. */
@@ -149,13 +167,23 @@ public final class Input {
     }
     /** Rejects members other than {@code names}. */
     public void allowOnly(String... names) {
+        rejectOthers(names, false);
+    }
+
+    private void rejectOthers(String[] names, boolean allowsNull) {
         for (String name : object().propertyNames()) {
-            if (!Arrays.asList(names).contains(name)) {
+            if ((has(name) || !allowsNull) && !Arrays.asList(names).contains(name)) {
                 throw ModelException.malformed(this + " has the unknown member " + Checks.quote(name) + "; expected "
                         + String.join(", ", names));
             }
         }
     }
+    /** Like {@link #allowOnly}, but accepts any member that is null, and returns this position. */
+    Input having(String... names) {
+        rejectOthers(names, true);
+        return this;
+    }
+
     /** Rejects a member that selects a feature that Grape lacks. */
     public void refuse(String name, String remedy) {
         if (get(name).isPresent()) {
@@ -229,7 +257,7 @@ public final class Input {
     }
 
     PayloadPath parsePath(String text) {
-        return readMembers == null ? PayloadPath.parse(text) : PayloadPath.parseStored(text);
+        return isStored ? PayloadPath.parseStored(text) : PayloadPath.parse(text);
     }
 
     private Map<String, PayloadPath> parsedPaths() {

@@ -105,7 +105,7 @@ public final class PointCodec {
                 return PointId.of(number.longValue());
             }
         }
-        UUID uuid = in.node().isString() ? PointId.tryParseUuid(in.string()) : null;
+        UUID uuid = in.node().isString() ? PointId.tryParseUuidId(in.string()) : null;
         if (uuid == null) {
             throw in.expected("a point id: a number from 0 to 2^64-1 or a UUID");
         }

@@ -46,6 +46,12 @@ public final class QueryCodec {
         if (corpus != null) {
             tree.withObjectProperty("params").putObject("idf").set("corpus", FilterCodec.encode(corpus));
         }
+        if (request.maxSparseDims() > 0) {
+            tree.withObjectProperty("params").put("max_sparse_dims", request.maxSparseDims());
+        }
+        if (request.withPrefetchScores()) {
+            tree.put("with_prefetch_scores", true);
+        }
         LookupFrom lookup = request.lookupFrom();
         if (lookup != null) {
             Trees.putIfPresent(
@@ -78,7 +84,7 @@ public final class QueryCodec {
     /** Decodes the body of a legacy recommendation. */
     public static QueryRequest decodeRecommend(JsonNode tree) {
         Input in = Input.of(tree);
-        return legacy(in, recommend(in));
+        return legacy(in, recommend(in, true));
     }
 
     /** Decodes the body of a legacy discovery, which is a context query if it has no target. */
@@ -128,7 +134,10 @@ public final class QueryCodec {
                                 ? body
                                 : body.set("weights", Trees.array(rrf.weights(), Trees::scalar)));
             }
-            case Query.Dbsf() -> Trees.object().put("fusion", "dbsf");
+            case Query.Dbsf(List<Float> weights) ->
+                weights.isEmpty()
+                        ? Trees.object().put("fusion", "dbsf")
+                        : Trees.object("dbsf", Trees.object("weights", Trees.array(weights, Trees::scalar)));
             case Query.Sample() -> Trees.object().put("sample", "random");
             case Query.Formula formula ->
                 Trees.object("formula", ExpressionCodec.encode(formula.expression()))
@@ -219,7 +228,7 @@ public final class QueryCodec {
                 prefetch,
                 in.get("using").or(Vector.DEFAULT_NAME, Input::string),
                 FilterCodec.filter(in.get("filter")),
-                params.has("hnsw_ef") ? ef(params.get("hnsw_ef")) : 0,
+                params.has("hnsw_ef") ? Math.min(positive(params.get("hnsw_ef")), CollectionSchema.MAX_EF) : 0,
                 params.has("exact") && params.get("exact").bool(),
                 in.get("score_threshold").orNull(Input::float32),
                 Math.min(limit, Integer.MAX_VALUE - offset),
@@ -228,12 +237,14 @@ public final class QueryCodec {
                 withVectors(in),
                 in.get("lookup_from").orNull(QueryCodec::lookupFrom),
                 shardKey(in),
-                params.has("idf") ? idfCorpus(params.get("idf")) : null);
+                params.has("idf") ? idfCorpus(params.get("idf")) : null,
+                params.has("max_sparse_dims") ? positive(params.get("max_sparse_dims")) : 0,
+                in.get("with_prefetch_scores").or(false, Input::bool));
     }
 
-    private static int ef(Input in) {
-        Checks.range("hnsw_ef", in.count(), 1, CollectionSchema.MAX_EF);
-        return in.count();
+    private static int positive(Input in) {
+        Checks.range(in.toString(), in.saturatedCount(), 1, Integer.MAX_VALUE);
+        return in.saturatedCount();
     }
 
     private static Filter idfCorpus(Input in) {
@@ -252,6 +263,9 @@ public final class QueryCodec {
         if (!tagged.node().isObject() || tagged.has("indices") || tagged.has("model") || tagged.has("text")) {
             return new Query.Nearest(PointCodec.input(tagged), null);
         }
+        if (tagged.node().size() == 1 && tagged.node().path("context").isNull()) {
+            return new Query.Context(List.of());
+        }
         String kind = tagged.variant(
                 "nearest",
                 "recommend",
@@ -261,21 +275,23 @@ public final class QueryCodec {
                 "order_by",
                 "fusion",
                 "rrf",
+                "dbsf",
                 "sample",
                 "formula");
         Input in = tagged.get(kind);
         return switch (kind) {
             case "nearest" ->
                 new Query.Nearest(PointCodec.input(in), tagged.get("mmr").orNull(QueryCodec::mmr));
-            case "recommend" -> recommend(in);
+            case "recommend" -> recommend(in, false);
             case "discover" -> discover(in);
             case "context" -> new Query.Context(pairs(in));
             case "relevance_feedback" -> feedback(in);
             case "order_by" -> orderBy(in);
             case "fusion" -> {
                 in.require(in.is("rrf") || in.is("dbsf"), "rrf or dbsf");
-                yield in.is("rrf") ? Query.Rrf.DEFAULT : new Query.Dbsf();
+                yield in.is("rrf") ? Query.Rrf.DEFAULT : Query.Dbsf.DEFAULT;
             }
+            case "dbsf" -> new Query.Dbsf(in.get("weights").optionalList(Input::float32));
             case "rrf" ->
                 new Query.Rrf(
                         in.get("k").or(Query.Rrf.DEFAULT.k(), Input::count),
@@ -296,11 +312,12 @@ public final class QueryCodec {
                 in.get("candidates_limit").orNull(Input::count));
     }
 
-    private static Query recommend(Input in) {
+    private static Query recommend(Input in, boolean skipsMissing) {
         return new Query.Recommend(
                 in.get("positive").optionalList(PointCodec::input),
                 in.get("negative").optionalList(PointCodec::input),
-                in.get("strategy").or(Query.Strategy.AVERAGE_VECTOR, name -> name.constant(Query.Strategy.class)));
+                in.get("strategy").or(Query.Strategy.AVERAGE_VECTOR, name -> name.constant(Query.Strategy.class)),
+                skipsMissing);
     }
 
     private static Query discover(Input in) {

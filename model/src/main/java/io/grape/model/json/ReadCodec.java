@@ -61,15 +61,15 @@ public final class ReadCodec {
         return new FacetRequest(
                 in.get("key").path(),
                 FilterCodec.filter(in.get("filter")),
-                in.get("limit").or(QueryRequest.DEFAULT_LIMIT, Input::count),
+                QueryCodec.limit(in),
                 QueryCodec.shardKey(in));
     }
     /** Decodes a matrix request. */
     public static MatrixRequest decodeMatrix(JsonNode tree) {
         Input in = Input.of(tree);
         return new MatrixRequest(
-                in.get("sample").or(10, Input::count),
-                in.get("limit").or(3, Input::count),
+                in.get("sample").or(10, Input::saturatedCount),
+                in.get("limit").or(3, Input::saturatedCount),
                 in.get("using").or(Vector.DEFAULT_NAME, Input::string),
                 FilterCodec.filter(in.get("filter")),
                 QueryCodec.shardKey(in));
@@ -84,7 +84,7 @@ public final class ReadCodec {
         return new GroupsRequest(
                 query,
                 in.get("group_by").path(),
-                in.get("group_size").or(GroupsRequest.DEFAULT_GROUP_SIZE, Input::count),
+                in.get("group_size").or(GroupsRequest.DEFAULT_GROUP_SIZE, Input::saturatedCount),
                 in.get("with_lookup").orNull(ReadCodec::lookup));
     }
 

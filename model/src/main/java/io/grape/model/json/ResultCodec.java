@@ -7,10 +7,12 @@ import io.grape.model.query.GroupsRequest;
 import io.grape.model.query.Hit;
 import io.grape.model.query.HitGroup;
 import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.PrefetchScore;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.VectorSelector;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -21,9 +23,21 @@ public final class ResultCodec {
 
     /** Encodes a scored point. The parts that the request selected are present even if they are empty. */
     public static ObjectNode encodeHit(Hit hit, PayloadSelector withPayload, VectorSelector withVectors) {
-        return encodeRecord(hit, withPayload, withVectors)
+        ObjectNode tree = encodeRecord(hit, withPayload, withVectors)
                 .put("version", hit.version())
                 .put("score", hit.score());
+        return putPrefetchScores(tree, hit.prefetch());
+    }
+
+    /** Adds the member {@code prefetch}, unless there are no prefetches, and returns the tree. */
+    public static ObjectNode putPrefetchScores(ObjectNode tree, List<Optional<PrefetchScore>> scores) {
+        for (Optional<PrefetchScore> entry : scores) {
+            tree.withArrayProperty("prefetch")
+                    .add(entry.map(found ->
+                                    putPrefetchScores(Trees.object().put("score", found.score()), found.prefetch()))
+                            .orElse(null));
+        }
+        return tree;
     }
     /** Encodes a retrieved or scrolled point, which has neither version nor score. */
     public static ObjectNode encodeRecord(Hit hit, PayloadSelector withPayload, VectorSelector withVectors) {

@@ -42,6 +42,8 @@ public final class SchemaCodec {
             "wal_config",
             "optimizers_config",
             "quantization_config",
+            "id_tracker",
+            "rescoring_strategy",
             StrictMode.OPTION);
     static final List<String> VECTOR_OPTIONS =
             List.of("hnsw_config", "quantization_config", "on_disk", "memory", "index");
@@ -112,7 +114,7 @@ public final class SchemaCodec {
         }
         Map<PayloadPath, PayloadIndex> indexes = new HashMap<>();
         in.get("payload_schema")
-                .members(SchemaCodec::index)
+                .members(index -> index.whole(SchemaCodec::index))
                 .forEach((path, index) -> indexes.put(in.parsePath(path), index));
         CollectionSchema schema = new CollectionSchema(
                 0,
@@ -197,7 +199,9 @@ public final class SchemaCodec {
 
     /** Like {@link #decodeCreateIndex}, at a position. */
     public static SchemaChange.CreateIndex createIndex(Input in) {
-        return new SchemaChange.CreateIndex(in.get("field_name").path(), index(in.get("field_schema", "field_type")));
+        return new SchemaChange.CreateIndex(
+                in.get("field_name").path(),
+                in.get("field_schema", "field_type").whole(SchemaCodec::index));
     }
 
     /** Encodes {@code {actions: [...]}}. */
@@ -322,7 +326,7 @@ public final class SchemaCodec {
         ObjectNode options = options(in, COLLECTION_OPTIONS);
         Input strict = in.get(StrictMode.OPTION);
         return strict.isPresent()
-                ? options.setAll(StrictModeCodec.decode(strict).toOptions())
+                ? options.setAll(strict.whole(StrictModeCodec::decode).toOptions())
                 : options;
     }
 

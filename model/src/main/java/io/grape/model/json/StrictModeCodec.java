@@ -3,6 +3,7 @@ package io.grape.model.json;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.schema.StrictMode;
+import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The syntax of {@code strict_mode_config}. Thread-safe. */
@@ -12,8 +13,10 @@ public final class StrictModeCodec {
     /** Decodes the settings without their null and unknown members; throws {@link ModelException} if one is invalid. */
     public static StrictMode decode(Input in) {
         ObjectNode config = Trees.object();
-        if (in.get("enabled").isPresent()) {
-            config.put("enabled", in.get("enabled").bool());
+        for (String flag : List.of("enabled", StrictMode.REQUIRE_TENANT_FILTER)) {
+            if (in.get(flag).isPresent()) {
+                config.put(flag, in.get(flag).bool());
+            }
         }
         Input oversampling = in.get("search_max_oversampling");
         if (oversampling.isPresent()) {

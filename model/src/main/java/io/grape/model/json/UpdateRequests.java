@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
 
 /**
  * Decodes the operations of a new write, and rejects every member that {@link UpdateCodec} would ignore. Such a member
  * may be a misspelt or misplaced condition, without which the write would change more than the caller meant.
  *
- * <p>A null member counts as absent, because Qdrant's clients send null for options that are not set.
+ * <p>A null member counts as absent, because Qdrant's clients send null for options that are not set. So does an unknown
+ * member that is false, which is a later client's default; see ADR 32.
  * Thread-safe. All methods throw
  * {@link ModelException} for invalid input.
  */
@@ -38,20 +40,6 @@ public final class UpdateRequests {
 
     private static final List<String> POINT = List.of("id", "vector", "vectors", "payload");
 
-    /** The objects within a filter whose members {@link FilterCodec} does not check, by the name under which they occur. */
-    private static final Map<String, List<String>> FILTER_OBJECTS = Map.ofEntries(
-            Map.entry("min_should", List.of("conditions", "min_count")),
-            Map.entry("nested", List.of("key", "filter")),
-            Map.entry("slice", List.of("total", "index")),
-            Map.entry("is_empty", List.of("key")),
-            Map.entry("is_null", List.of("key")),
-            Map.entry("match", List.of("value", "any", "except", "prefix", "text", "text_any", "phrase")),
-            Map.entry("geo_radius", List.of("center", "radius")),
-            Map.entry("geo_bounding_box", List.of("top_left", "bottom_right")),
-            Map.entry("geo_polygon", List.of("exterior", "interiors")),
-            Map.entry("exterior", List.of("points")),
-            Map.entry("interiors", List.of("points")));
-
     private UpdateRequests() {}
 
     /** Decodes an object whose one member names the operation. */
@@ -75,9 +63,12 @@ public final class UpdateRequests {
     public static Filter decodeFilter(JsonNode tree) {
         Input in = Input.of(tree);
         in.require(in.isPresent(), "a filter; {} matches all points");
-        Filter filter = FilterCodec.filter(in);
-        checkFilter("filter", in);
-        return filter;
+        return FilterCodec.filter(in);
+    }
+
+    /** Rejects the members of another kind of write that are neither {@code expected} nor harmless. */
+    public static void rejectUnknown(Input body, String... expected) {
+        checkMembers(body, List.of(expected), PARAMETERS);
     }
 
     private static Update operation(Input tagged) {
@@ -105,8 +96,6 @@ public final class UpdateRequests {
         Input version = body.get("if_version");
         version.require(!version.node().isNull(), "a version; omit it to write unconditionally");
 
-        checkFilter("filter", body.get("filter"));
-        checkFilter("filter", body.get("update_filter"));
         checkMembers(body.get("batch"), List.of("ids", "vectors", "payloads"), Set.of());
         Input points = body.get("points");
         for (int i = 0; i < points.node().size(); i++) {
@@ -114,24 +103,13 @@ public final class UpdateRequests {
         }
     }
 
-    private static void checkFilter(String name, Input in) {
-        if (in.node().isArray()) {
-            for (int i = 0; i < in.node().size(); i++) {
-                checkFilter(name, in.element(i));
-            }
-            return;
-        }
-        List<String> members = FILTER_OBJECTS.get(name);
-        if (members != null) {
-            checkMembers(in, members, Set.of());
-        }
-        in.node().propertyNames().forEach(member -> checkFilter(member, in.get(member)));
-    }
-
     /** Does nothing unless the value is an object. */
     private static void checkMembers(Input in, List<String> expected, Set<String> harmless) {
         for (String name : in.node().propertyNames()) {
-            if (in.has(name) && !expected.contains(name) && !harmless.contains(name)) {
+            if (in.has(name)
+                    && !in.node().get(name).equals(BooleanNode.FALSE)
+                    && !expected.contains(name)
+                    && !harmless.contains(name)) {
                 throw ModelException.malformed(in + " has the unknown member " + Checks.quote(name)
                         + ", which a write cannot safely ignore; expected " + String.join(", ", expected));
             }

@@ -70,6 +70,16 @@ public sealed interface Expression {
     default Expression dividedBy(Expression divisor) {
         return new Divide(this, divisor, null);
     }
+    /** Returns the larger of this term and {@code other}. */
+    default Expression max(Expression other) {
+        return new Extremum(true, List.of(this, other));
+    }
+
+    /** Returns the smaller of this term and {@code other}. */
+    default Expression min(Expression other) {
+        return new Extremum(false, List.of(this, other));
+    }
+
     /** Applies a function of one argument. */
     default Expression apply(Operator operator) {
         return new Unary(operator, this);
@@ -83,6 +93,7 @@ public sealed interface Expression {
         return switch (this) {
             case Sum sum -> sum.terms();
             case Product product -> product.factors();
+            case Extremum extremum -> extremum.terms();
             case Unary unary -> List.of(unary.operand());
             case Power power -> List.of(power.base(), power.exponent());
             case Divide divide -> List.of(divide.left(), divide.right());
@@ -117,7 +128,7 @@ public sealed interface Expression {
     }
     /** A datetime in the payload, in seconds since the epoch. */
     record DatetimeValue(PayloadPath path) implements Expression {}
-    /** The distance to a location in the payload, in metres. */
+    /** The distance to the closest location at a path, in metres. */
     record GeoDistance(GeoPoint origin, PayloadPath to) implements Expression {}
     /** 1 if the filter matches, otherwise 0. */
     record Condition(Filter filter) implements Expression {}
@@ -133,6 +144,16 @@ public sealed interface Expression {
             factors = List.copyOf(factors);
         }
     }
+    /** The largest or the smallest of at least one term, all of which are evaluated. */
+    record Extremum(boolean isMax, List<Expression> terms) implements Expression {
+        public Extremum {
+            terms = List.copyOf(terms);
+            if (terms.isEmpty()) {
+                throw ModelException.badRequest((isMax ? "max" : "min") + " has no operands; give at least one");
+            }
+        }
+    }
+
     /** A function of one argument. */
     enum Operator {
         NEG,
@@ -140,7 +161,8 @@ public sealed interface Expression {
         SQRT,
         EXP,
         LN,
-        LOG10
+        LOG10,
+        ACOSH
     }
     /** A function applied to a term. */
     record Unary(Operator operator, Expression operand) implements Expression {}

@@ -4,7 +4,9 @@ import io.grape.model.Checks;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.key.ShardKey;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -18,6 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
  * @param vectors the selected vectors, by name
  * @param orderValue the Long, BigInteger or Double that the read is ordered by, in epoch microseconds for a datetime; or null
  * @param shardKey the point's shard key; null unless the collection has custom sharding
+ * @param prefetch one entry per prefetch, which is empty if that did not return the point; none unless the query
+ *     {@linkplain QueryRequest#withPrefetchScores(boolean) asks for them}
  */
 public record Hit(
         PointId id,
@@ -26,7 +30,8 @@ public record Hit(
         ObjectNode payload,
         Map<String, Vector> vectors,
         @Nullable Number orderValue,
-        @Nullable ShardKey shardKey) {
+        @Nullable ShardKey shardKey,
+        List<Optional<PrefetchScore>> prefetch) {
     public Hit {
         vectors = Checks.sorted(vectors);
     }
@@ -39,7 +44,7 @@ public record Hit(
             ObjectNode payload,
             Map<String, Vector> vectors,
             @Nullable Number orderValue) {
-        this(id, version, score, payload, vectors, orderValue, null);
+        this(id, version, score, payload, vectors, orderValue, null, List.of());
     }
 
     /** Returns the default dense vector; throws {@link IllegalStateException} if the hit does not carry it. */
@@ -56,16 +61,16 @@ public record Hit(
     }
     /** Returns a copy with the given score. */
     public Hit score(float score) {
-        return new Hit(id, version, score, payload, vectors, orderValue, shardKey);
+        return new Hit(id, version, score, payload, vectors, orderValue, shardKey, prefetch);
     }
 
     /** Returns a copy with the given payload. */
     public Hit payload(ObjectNode payload) {
-        return new Hit(id, version, score, payload, vectors, orderValue, shardKey);
+        return new Hit(id, version, score, payload, vectors, orderValue, shardKey, prefetch);
     }
 
     /** Returns a copy with the given vectors. */
     public Hit vectors(Map<String, Vector> vectors) {
-        return new Hit(id, version, score, payload, vectors, orderValue, shardKey);
+        return new Hit(id, version, score, payload, vectors, orderValue, shardKey, prefetch);
     }
 }

@@ -65,8 +65,14 @@ public sealed interface Query {
             }
         }
     }
-    /** Near the positive examples and far from the negative ones. */
-    record Recommend(List<VectorInput> positive, List<VectorInput> negative, Strategy strategy) implements Query {
+    /** Near the positive examples and far from the negative ones. A point that lacks the vector is skipped or is an error. */
+    record Recommend(List<VectorInput> positive, List<VectorInput> negative, Strategy strategy, boolean skipsMissing)
+            implements Query {
+        /** Creates a recommendation that fails if an example lacks the vector. */
+        public Recommend(List<VectorInput> positive, List<VectorInput> negative, Strategy strategy) {
+            this(positive, negative, strategy, false);
+        }
+
         public Recommend {
             positive = List.copyOf(positive);
             negative = List.copyOf(negative);
@@ -164,13 +170,19 @@ public sealed interface Query {
             return new OrderBy(key, descending, startFrom);
         }
     }
+    /** By a weighted sum over the results of the prefetches. */
+    sealed interface Fusion extends Query {
+        /** Returns one weight per prefetch, or none for equal weights. */
+        List<Float> weights();
+    }
+
     /**
      * Reciprocal rank fusion of the prefetches; see Cormack, Clarke and Buettcher (2009).
      *
      * @param k added to each rank, which counts from 0
      * @param weights one weight per prefetch, or none for equal weights
      */
-    record Rrf(int k, List<Float> weights) implements Query {
+    record Rrf(int k, List<Float> weights) implements Fusion {
         /** Equal weights and k = 2, as in Qdrant. */
         public static final Rrf DEFAULT = new Rrf(2, List.of());
 
@@ -180,8 +192,21 @@ public sealed interface Query {
             weights.forEach(weight -> Checks.finite("RRF weight", weight));
         }
     }
-    /** Distribution-based score fusion: the sum of each prefetch's standardised scores. */
-    record Dbsf() implements Query {}
+    /** Distribution-based score fusion: the sum of each prefetch's standardised scores, times its weight. */
+    record Dbsf(List<Float> weights) implements Fusion {
+        /** Equal weights. */
+        public static final Dbsf DEFAULT = new Dbsf(List.of());
+
+        public Dbsf {
+            weights = List.copyOf(weights);
+            for (float weight : weights) {
+                if (weight < 0 || !Float.isFinite(weight)) {
+                    throw ModelException.invalid(
+                            "a DBSF weight is " + weight + ", but must be finite and not negative");
+                }
+            }
+        }
+    }
     /** In random order. */
     record Sample() implements Query {}
     /**

@@ -11,6 +11,7 @@ import io.grape.model.key.ShardKeySelector;
 import io.grape.model.schema.CollectionSchema;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * @param lookupFrom where point ids in the query are resolved; null for this collection and {@code using}
  * @param shardKey the shard keys to read; null for those of the client's view, which by default are all; only the outermost query has them
  * @param idfCorpus the points that IDF is computed over, or null for all; if present, the vector must have IDF weighting
+ * @param maxSparseDims number of components of a sparse query to search with, the largest by absolute value; 0 for all
+ * @param withPrefetchScores whether each hit reports its score in every prefetch; unused in a prefetch and for groups
  */
 public record QueryRequest(
         Query query,
@@ -53,7 +56,10 @@ public record QueryRequest(
         VectorSelector withVectors,
         @Nullable LookupFrom lookupFrom,
         @Nullable ShardKeySelector shardKey,
-        @Nullable Filter idfCorpus) {
+        @Nullable Filter idfCorpus,
+        int maxSparseDims,
+        boolean withPrefetchScores) {
+
     /** Default number of results of every kind of read. */
     public static final int DEFAULT_LIMIT = 10;
     /** Maximum nesting of prefetches. */
@@ -68,7 +74,7 @@ public record QueryRequest(
         Checks.range("ef", ef, 0, CollectionSchema.MAX_EF);
         Checks.finite("score_threshold", scoreThreshold);
         Checks.range("number of query stages", countStages(prefetch, 0), 1, MAX_STAGES);
-        boolean fusion = query instanceof Query.Rrf || query instanceof Query.Dbsf;
+        boolean fusion = query instanceof Query.Fusion;
         reject(
                 query instanceof Query.IdOrder && !prefetch.isEmpty(),
                 "a prefetch needs a query that ranks its results");
@@ -88,60 +94,21 @@ public record QueryRequest(
         reject(
                 prefetch.stream().anyMatch(stage -> stage.shardKey != null),
                 "a prefetch cannot have a shard key; set it on the outermost query");
-        if (query instanceof Query.Rrf rrf && !rrf.weights().isEmpty()) {
+        Checks.range("max_sparse_dims", maxSparseDims, 0, Integer.MAX_VALUE);
+        reject(exact && maxSparseDims > 0, "max_sparse_dims makes a search approximate; omit it or exact");
+        if (query instanceof Query.Fusion fused && !fused.weights().isEmpty()) {
             reject(
-                    rrf.weights().size() != prefetch.size(),
-                    "RRF has " + rrf.weights().size() + " weights for " + prefetch.size()
+                    fused.weights().size() != prefetch.size(),
+                    "the fusion has " + fused.weights().size() + " weights for " + prefetch.size()
                             + " prefetches; give one weight per prefetch");
         }
     }
 
-    /** Creates a request that names no shard key and no IDF corpus. */
-    public QueryRequest(
-            Query query,
-            List<QueryRequest> prefetch,
-            String using,
-            Filter filter,
-            int ef,
-            boolean exact,
-            @Nullable Float scoreThreshold,
-            int limit,
-            int offset,
-            PayloadSelector withPayload,
-            VectorSelector withVectors,
-            @Nullable LookupFrom lookupFrom) {
-        this(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                null,
-                null);
-    }
-
     /** Ranks by {@code query} the results of {@code prefetch}, or the whole collection if there is none. */
     public static QueryRequest of(Query query, QueryRequest... prefetch) {
-        return new QueryRequest(
-                query,
-                List.of(prefetch),
-                Vector.DEFAULT_NAME,
-                Filter.all(),
-                0,
-                false,
-                null,
-                DEFAULT_LIMIT,
-                0,
-                PayloadSelector.ALL,
-                VectorSelector.NONE,
-                null);
+        Draft draft = new Draft(query);
+        draft.prefetch = List.of(prefetch);
+        return draft.build();
     }
     /** Finds the points nearest to a dense vector. */
     public static QueryRequest nearest(float... vector) {
@@ -178,7 +145,7 @@ public record QueryRequest(
     }
     /** Fuses the results of several queries by standardised score. */
     public static QueryRequest dbsf(QueryRequest... prefetch) {
-        return of(new Query.Dbsf(), prefetch);
+        return of(Query.Dbsf.DEFAULT, prefetch);
     }
     /** Rescores the results of other queries. */
     public static QueryRequest formula(Expression score, QueryRequest... prefetch) {
@@ -201,21 +168,7 @@ public record QueryRequest(
     }
     /** Returns a copy with another ranking. */
     public QueryRequest query(Query query) {
-        return new QueryRequest(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                shardKey,
-                idfCorpus);
+        return with(copy -> copy.query = query);
     }
 
     /** Returns a copy that ranks only the results of {@code stage}. */
@@ -224,249 +177,145 @@ public record QueryRequest(
     }
     /** Returns a copy that ranks only the results of the given queries. */
     public QueryRequest prefetch(List<QueryRequest> prefetch) {
-        return new QueryRequest(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                shardKey,
-                idfCorpus);
+        return with(copy -> copy.prefetch = prefetch);
     }
 
     /** Returns a copy that compares the named vector. */
     public QueryRequest using(String using) {
-        return new QueryRequest(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                shardKey,
-                idfCorpus);
+        return with(copy -> copy.using = using);
     }
 
     /** Returns a copy with its filter replaced. */
     public QueryRequest filter(Filter filter) {
-        return new QueryRequest(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                shardKey,
-                idfCorpus);
+        return with(copy -> copy.filter = filter);
     }
 
     /** Returns a copy with the given search breadth; larger values raise recall and latency. */
     public QueryRequest ef(int ef) {
-        return new QueryRequest(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                shardKey,
-                idfCorpus);
+        return with(copy -> copy.ef = ef);
     }
 
-    /** Returns a copy that is exact or approximate. */
+    /** Returns a copy that is approximate, or exact with all components of a sparse query. */
     public QueryRequest exact(boolean exact) {
-        return new QueryRequest(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                shardKey,
-                idfCorpus);
+        return with(copy -> {
+            copy.exact = exact;
+            copy.maxSparseDims = exact ? 0 : maxSparseDims;
+        });
     }
 
     /** Returns a copy whose IDF counts only the matching points. This affects neither prefetches nor which points match. */
     public QueryRequest idfCorpus(@Nullable Filter idfCorpus) {
-        return new QueryRequest(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                shardKey,
-                idfCorpus);
+        return with(copy -> copy.idfCorpus = idfCorpus);
     }
 
     /** Returns a copy that drops hits with a worse score. */
     public QueryRequest scoreThreshold(@Nullable Float scoreThreshold) {
-        return new QueryRequest(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                shardKey,
-                idfCorpus);
+        return with(copy -> copy.scoreThreshold = scoreThreshold);
     }
 
     /** Returns a copy with the given maximum number of hits. */
     public QueryRequest limit(int limit) {
-        return new QueryRequest(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                shardKey,
-                idfCorpus);
+        return with(copy -> copy.limit = limit);
     }
 
     /** Returns a copy that skips the given number of hits. */
     public QueryRequest offset(int offset) {
-        return new QueryRequest(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                shardKey,
-                idfCorpus);
+        return with(copy -> copy.offset = offset);
     }
 
     /** Returns a copy that returns the selected payload fields. */
     public QueryRequest withPayload(PayloadSelector withPayload) {
-        return new QueryRequest(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                shardKey,
-                idfCorpus);
+        return with(copy -> copy.withPayload = withPayload);
     }
 
     /** Returns a copy that returns the selected vectors. */
     public QueryRequest withVectors(VectorSelector withVectors) {
-        return new QueryRequest(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                shardKey,
-                idfCorpus);
+        return with(copy -> copy.withVectors = withVectors);
     }
 
     /** Returns a copy that resolves point ids elsewhere. */
     public QueryRequest lookupFrom(@Nullable LookupFrom lookupFrom) {
-        return new QueryRequest(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                shardKey,
-                idfCorpus);
+        return with(copy -> copy.lookupFrom = lookupFrom);
     }
 
     /** Returns a copy that reads only the points of the selected shard keys. */
     public QueryRequest shardKey(@Nullable ShardKeySelector shardKey) {
-        return new QueryRequest(
-                query,
-                prefetch,
-                using,
-                filter,
-                ef,
-                exact,
-                scoreThreshold,
-                limit,
-                offset,
-                withPayload,
-                withVectors,
-                lookupFrom,
-                shardKey,
-                idfCorpus);
+        return with(copy -> copy.shardKey = shardKey);
+    }
+
+    /** Returns a copy that searches with only the largest components of a sparse query, or with all of them for 0. */
+    public QueryRequest maxSparseDims(int maxSparseDims) {
+        return with(copy -> copy.maxSparseDims = maxSparseDims);
+    }
+
+    /** Returns a copy whose hits report their {@linkplain Hit#prefetch scores in the prefetches}, or do not. */
+    public QueryRequest withPrefetchScores(boolean withPrefetchScores) {
+        return with(copy -> copy.withPrefetchScores = withPrefetchScores);
+    }
+
+    private QueryRequest with(Consumer<Draft> change) {
+        Draft copy = new Draft(query);
+        copy.prefetch = prefetch;
+        copy.using = using;
+        copy.filter = filter;
+        copy.ef = ef;
+        copy.exact = exact;
+        copy.scoreThreshold = scoreThreshold;
+        copy.limit = limit;
+        copy.offset = offset;
+        copy.withPayload = withPayload;
+        copy.withVectors = withVectors;
+        copy.lookupFrom = lookupFrom;
+        copy.shardKey = shardKey;
+        copy.idfCorpus = idfCorpus;
+        copy.maxSparseDims = maxSparseDims;
+        copy.withPrefetchScores = withPrefetchScores;
+        change.accept(copy);
+        return copy.build();
+    }
+
+    /** The components of a request, with their defaults. */
+    private static final class Draft {
+        private Query query;
+        private List<QueryRequest> prefetch = List.of();
+        private String using = Vector.DEFAULT_NAME;
+        private Filter filter = Filter.all();
+        private int ef;
+        private boolean exact;
+        private @Nullable Float scoreThreshold;
+        private int limit = DEFAULT_LIMIT;
+        private int offset;
+        private PayloadSelector withPayload = PayloadSelector.ALL;
+        private VectorSelector withVectors = VectorSelector.NONE;
+        private @Nullable LookupFrom lookupFrom;
+        private @Nullable ShardKeySelector shardKey;
+        private @Nullable Filter idfCorpus;
+        private int maxSparseDims;
+        private boolean withPrefetchScores;
+
+        Draft(Query query) {
+            this.query = query;
+        }
+
+        QueryRequest build() {
+            return new QueryRequest(
+                    query,
+                    prefetch,
+                    using,
+                    filter,
+                    ef,
+                    exact,
+                    scoreThreshold,
+                    limit,
+                    offset,
+                    withPayload,
+                    withVectors,
+                    lookupFrom,
+                    shardKey,
+                    idfCorpus,
+                    maxSparseDims,
+                    withPrefetchScores);
+        }
     }
 
     private static int countStages(List<QueryRequest> prefetch, int depth) {

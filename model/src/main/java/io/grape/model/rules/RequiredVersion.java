@@ -1,6 +1,7 @@
 package io.grape.model.rules;
 
 import static io.grape.codecs.FeatureVersion.BASELINE;
+import static io.grape.codecs.FeatureVersion.V5;
 import static java.lang.Math.max;
 
 import io.grape.codecs.FeatureVersion;
@@ -11,12 +12,14 @@ import io.grape.model.filter.Filter;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.ToIntFunction;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Computes the {@link FeatureVersion} that a replica needs in order to apply a value. The leader proposes a write only once that
@@ -57,8 +60,12 @@ public final class RequiredVersion {
         int sharding = switch (schema.sharding()) {
             case BY_ID, BY_KEY -> BASELINE;
         };
-        int vectors = ofAll(schema.columns(), column -> ofSpec(column.spec()));
-        return max(sharding, max(vectors, ofAll(schema.indexes().values(), RequiredVersion::ofIndex)));
+        int vectors = schema.columns().size() > CollectionSchema.BASELINE_MAX_VECTORS
+                ? V5
+                : ofAll(schema.columns(), column -> ofSpec(column.spec()));
+        return max(
+                max(sharding, ofOptions(schema.options())),
+                max(vectors, ofAll(schema.indexes().values(), RequiredVersion::ofIndex)));
     }
 
     /** Returns the version that a schema change needs. */
@@ -72,8 +79,15 @@ public final class RequiredVersion {
             case SchemaChange.SetExpiry set -> BASELINE;
             case SchemaChange.SetDefaultEf set -> BASELINE;
             case SchemaChange.SetMetadata set -> BASELINE;
-            case SchemaChange.SetOptions set -> BASELINE;
+            case SchemaChange.SetOptions set -> ofOptions(set.options());
         };
+    }
+
+    private static int ofOptions(ObjectNode options) {
+        boolean isNew = options.has("id_tracker")
+                || options.has("rescoring_strategy")
+                || options.path(StrictMode.OPTION).has(StrictMode.REQUIRE_TENANT_FILTER);
+        return isNew ? V5 : BASELINE;
     }
 
     private static int ofMode(Update.Mode mode) {
@@ -157,6 +171,7 @@ public final class RequiredVersion {
         };
         int datatype = switch (spec.datatype()) {
             case FLOAT32, FLOAT16, UINT8, TURBO4 -> BASELINE;
+            case TURBO8, TURBO16 -> V5;
         };
         return max(kind, max(metric, datatype));
     }

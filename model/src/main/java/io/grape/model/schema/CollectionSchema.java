@@ -43,8 +43,8 @@ public record CollectionSchema(
         ObjectNode options,
         Sharding sharding,
         @Nullable PayloadPath expiryField) {
-    /** Maximum number of named vectors. */
-    public static final int MAX_VECTORS = 64;
+    /** Maximum number of named vectors before feature version 5. Since then, only the size of a definition limits them. */
+    public static final int BASELINE_MAX_VECTORS = 64;
     /** Maximum number of payload indexes. */
     public static final int MAX_INDEXES = 256;
     /** Maximum search breadth. */

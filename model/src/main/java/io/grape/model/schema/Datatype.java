@@ -9,10 +9,14 @@ public enum Datatype {
     /** One byte per component; values must be from 0 to 255, and fractions are truncated. */
     UINT8,
     /** Qdrant's name for its four-bit format. Reported under this name, but stored as {@link #FLOAT16}. */
-    TURBO4;
+    TURBO4,
+    /** Like {@link #TURBO4}, for its eight-bit format. */
+    TURBO8,
+    /** Like {@link #TURBO4}, for its sixteen-bit format. */
+    TURBO16;
 
     /** Returns the datatype that determines size and precision. */
     public Datatype stored() {
-        return this == TURBO4 ? FLOAT16 : this;
+        return this == FLOAT32 || this == UINT8 ? this : FLOAT16;
     }
 }

@@ -35,7 +35,6 @@ public final class SchemaInvariants {
         }
         schema.indexes().values().forEach(SchemaInvariants::check);
         schema.indexes().forEach(SchemaInvariants::checkNested);
-        Checks.range("number of named vectors", schema.columns().size(), 0, CollectionSchema.MAX_VECTORS);
         Checks.range("number of payload indexes", schema.indexes().size(), 0, CollectionSchema.MAX_INDEXES);
         Checks.range("default ef", schema.defaultEf(), 0, CollectionSchema.MAX_EF);
         Checks.range("number of vectors ever added", schema.nextColumnId(), 0, Short.MAX_VALUE);

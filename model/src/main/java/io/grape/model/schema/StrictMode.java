@@ -23,6 +23,9 @@ public record StrictMode(ObjectNode config) {
     /** The setting that limits the indices of a sparse vector. */
     public static final String MAX_LENGTH = "max_length";
 
+    /** The setting of {@link #requireTenantFilter}. */
+    public static final String REQUIRE_TENANT_FILTER = "require_tenant_filter";
+
     /** The member of {@link CollectionSchema#options} that holds the settings. */
     public static final String OPTION = "strict_mode_config";
     /** The value of a limit that is not set. */
@@ -130,6 +133,16 @@ public record StrictMode(ObjectNode config) {
     /** Returns whether a kind of request is allowed. */
     public boolean allows(Permission permission) {
         return flag(config.path(permission.member()), true);
+    }
+
+    /** Returns a copy under which each read by filter must match a field whose index has {@code is_tenant}, if there is one. */
+    public StrictMode requireTenantFilter(boolean isRequired) {
+        return new StrictMode(config.deepCopy().put(REQUIRE_TENANT_FILTER, isRequired));
+    }
+
+    /** Returns the setting of {@link #requireTenantFilter}. */
+    public boolean requiresTenantFilter() {
+        return flag(config.path(REQUIRE_TENANT_FILTER), false);
     }
 
     /** Returns the maximum number of rows of a written multi-vector, or {@link #UNLIMITED}. */

@@ -42,7 +42,8 @@ public sealed interface Stage {
      * Finds a group's best points. Answered by {@link StageResult.Points}, or by {@link StageResult.Statistics} if
      * the vector is weighted by IDF, the stage has no statistics and the group owns only some of the shards.
      *
-     * @param request a query without point ids as inputs, fusion, MMR or offset; its prefetches are not run
+     * @param request a query without point ids as inputs, fusion or MMR; its prefetches are not run. Its limit includes
+     *     its offset, which a group may skip if it has all of the stage's points.
      * @param prefetched the scores by stored id from each prefetch; unless there are none, only these points are ranked.
      *     A query in id order has no prefetches, and lists here the application's ids to retrieve.
      * @param from inclusive first position of a query in id order, or null

@@ -7,10 +7,12 @@ import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
 import io.grape.model.query.Hit;
+import io.grape.model.query.PrefetchScore;
 import io.grape.model.query.VectorSelector;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,17 +61,22 @@ public record StageHit(
         return new IdPosition(pointId(), keyedId == null ? 0 : id.high() & StoredIds.PREFIX_MASK);
     }
 
-    /** Returns a copy with the given score, which replaces any order value. */
-    public StageHit rescored(float newScore) {
-        return new StageHit(id, version, newScore, null, payload, vectors, groupKeys, keyedId);
+    /** Returns a copy with the given score and order value. */
+    public StageHit rescored(float newScore, @Nullable Number newOrderValue) {
+        return new StageHit(id, version, newScore, newOrderValue, payload, vectors, groupKeys, keyedId);
     }
 
     /** Converts this hit for the caller, keeping only the selected vectors. */
     public Hit toHit(VectorSelector selector) {
+        return toHit(selector, List.of());
+    }
+
+    /** Like {@link #toHit(VectorSelector)}, with the point's scores in the prefetches. */
+    public Hit toHit(VectorSelector selector, List<Optional<PrefetchScore>> prefetch) {
         Map<String, Vector> selected = new HashMap<>(vectors);
         selected.keySet().removeIf(name -> !selector.includes(name));
         ShardKey key = keyedId == null ? null : keyedId.key();
-        return new Hit(pointId(), version, score, Payloads.lazy(payload), selected, orderValue, key);
+        return new Hit(pointId(), version, score, Payloads.lazy(payload), selected, orderValue, key, prefetch);
     }
 
     /** Returns the approximate size in memory. */

@@ -16,9 +16,16 @@ public sealed interface StageResult {
      * @param metric the metric of the scores; {@code DOT} for any derived score, of which more is better
      * @param next the first omitted position if a size limit cut short a read in id order; otherwise null
      * @param plan how the points were found
+     * @param skipped the number of better points that were left out; 0 unless the group has all of the stage's points
      */
     record Points(
-            List<StageHit> hits, Metric metric, @Nullable IdPosition next, StagePlan plan) implements StageResult {}
+            List<StageHit> hits, Metric metric, @Nullable IdPosition next, StagePlan plan, int skipped)
+            implements StageResult {
+        /** Creates a result that starts with the group's best point. */
+        public Points(List<StageHit> hits, Metric metric, @Nullable IdPosition next, StagePlan plan) {
+            this(hits, metric, next, plan, 0);
+        }
+    }
 
     /** The number of matching points. */
     record Count(long points) implements StageResult {}

@@ -89,7 +89,9 @@ public final class StageResultCodec {
                 .writeNumber(plan.scanned())
                 .writeNumber(plan.visited())
                 .writeEndArray();
-        if (points.next() != null && points.next().keyPrefix() != 0) {
+        if (points.skipped() > 0) {
+            out.writeNumber(0).writeNumber(points.skipped());
+        } else if (points.next() != null && points.next().keyPrefix() != 0) {
             out.writeNumber(points.next().keyPrefix());
         }
     }
@@ -125,7 +127,8 @@ public final class StageResultCodec {
                                         PointCodec.decodeId(node.get(3)),
                                         node.has(5) ? node.get(5).longValue() : 0)
                                 : null,
-                        decodePlan(node.required(4)));
+                        decodePlan(node.required(4)),
+                        node.has(6) ? node.get(6).intValue() : 0);
             case "count" -> new StageResult.Count(node.required(1).longValue());
             case "keys" ->
                 new StageResult.Keys(

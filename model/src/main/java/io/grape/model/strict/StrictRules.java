@@ -37,10 +37,12 @@ public final class StrictRules {
     private final SourceRequest source;
     private final RequiredIndexes readIndexes;
     private final RequiredIndexes writeIndexes;
+    private final RequiredTenant tenant;
 
     private StrictRules(CollectionSchema schema, StrictMode mode, SourceRequest source) {
         this.mode = mode;
         this.source = source;
+        this.tenant = RequiredTenant.of(schema, mode);
         this.readIndexes = new RequiredIndexes(schema, mode, Permission.UNINDEXED_FILTERING_RETRIEVE);
         this.writeIndexes = new RequiredIndexes(schema, mode, Permission.UNINDEXED_FILTERING_UPDATE);
     }
@@ -68,6 +70,8 @@ public final class StrictRules {
     public void checkQueries(List<QueryRequest> requests) {
         checkBatchSize(requests.size());
         requests.forEach(this::checkQuery);
+        requests.forEach(request -> tenant.check(request.filter()));
+        tenant.checkSyntax(source.body().get());
         JsonNode max = mode.config().path("search_max_oversampling");
         if (max.isNumber()) {
             checkOversampling(source.body().get(), max.numberValue().floatValue());
@@ -87,9 +91,10 @@ public final class StrictRules {
         checkExact(isExact);
     }
 
-    /** Checks that the filter of a search has the indexes that strict mode requires. */
-    public void checkIndexed(Filter filter) {
+    /** Checks the filter of a plain search. */
+    public void checkSearchFilter(Filter filter) {
         readIndexes.checkFilter(filter);
+        tenant.check(filter);
     }
 
     /** Checks a grouped query. */
@@ -103,27 +108,27 @@ public final class StrictRules {
     /** Checks one page of a scroll. */
     public void checkScroll(ScrollRequest request) {
         mode.check(Limit.MAX_QUERY_LIMIT, "limit", request.limit());
-        checkReadFilter(request.filter());
+        checkRequestFilter(request.filter());
     }
 
     /** Checks a count. REST and gRPC ask for an exact one by default, whereas Java has no such option. */
     public void checkCount(Filter filter) {
         JsonNode body = source.body().get();
-        checkReadFilter(filter);
+        checkRequestFilter(filter);
         checkExact(body.isObject() && !body.path("exact").equals(BooleanNode.FALSE));
     }
 
     /** Checks a facet request. */
     public void checkFacet(FacetRequest request) {
         mode.check(Limit.MAX_QUERY_LIMIT, "limit", request.limit());
-        checkReadFilter(request.filter());
+        checkRequestFilter(request.filter());
         checkExact(source.body().get().path("exact").equals(BooleanNode.TRUE));
     }
 
     /** Checks a matrix request. */
     public void checkMatrix(MatrixRequest request) {
         mode.check(Limit.MAX_QUERY_LIMIT, "limit times sample", (long) request.limit() * request.sample());
-        checkReadFilter(request.filter());
+        checkRequestFilter(request.filter());
     }
 
     /**
@@ -236,6 +241,12 @@ public final class StrictRules {
             checkOversampling(queries.path("prefetch"), max);
             checkOversampling(queries.path("searches"), max);
         }
+    }
+
+    private void checkRequestFilter(Filter filter) {
+        checkReadFilter(filter);
+        tenant.check(filter);
+        tenant.checkSyntax(source.body().get());
     }
 
     private void checkReadFilter(Filter filter) {

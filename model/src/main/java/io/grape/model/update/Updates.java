@@ -11,7 +11,9 @@ import io.grape.model.key.ShardKey;
 import io.grape.model.key.ShardKeySelector;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Sharding;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.node.ObjectNode;
@@ -31,6 +33,20 @@ public final class Updates {
         return switch (update) {
             case Update.IfVersion conditional -> conditional.update();
             case Update.Keyed keyed -> unconditional(keyed.update()).shardKey(keyed.selector());
+            default -> update;
+        };
+    }
+
+    /** Keeps the last point of each id in a conditional upsert, because an earlier one would decide its condition. */
+    public static Update withoutRepeatedIds(Update update) {
+        return switch (update) {
+            case Update.Keyed keyed -> withoutRepeatedIds(keyed.update()).shardKey(keyed.selector());
+            case Update.Upsert upsert
+            when upsert.mode() == Update.Mode.INSERT_ONLY || !upsert.condition().isAll() -> {
+                Map<PointId, Point> last = new LinkedHashMap<>();
+                upsert.points().forEach(point -> last.put(point.id(), point));
+                yield new Update.Upsert(List.copyOf(last.values()), upsert.mode(), upsert.condition());
+            }
             default -> update;
         };
     }

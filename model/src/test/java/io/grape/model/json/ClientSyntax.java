@@ -72,7 +72,8 @@ final class ClientSyntax {
                 in.get("payload").payloadOrEmpty(),
                 in.get("vector").or(Map.of(), PointCodec::vectors),
                 in.get("order_value").orNull(Input::exactNumber),
-                in.get("shard_key").orNull(ShardKeyCodec::key));
+                in.get("shard_key").orNull(ShardKeyCodec::key),
+                List.of());
     }
 
     static List<FacetCount> decodeFacets(JsonNode tree) {

@@ -218,7 +218,8 @@ class CodecTest {
                         "{vector: {name: 'v', vector: [1]}, top: 3}",
                         bare(nearest(1f).using("v").limit(3)));
         assertThat(QueryCodec.decodeRecommend(json("{negative: [1], strategy: 'best_score', limit: 10}")))
-                .isEqualTo(bare(QueryRequest.recommend(List.of(), List.of(ID), Query.Strategy.BEST_SCORE)));
+                .isEqualTo(bare(
+                        QueryRequest.of(new Query.Recommend(List.of(), List.of(ID), Query.Strategy.BEST_SCORE, true))));
         assertThat(QueryCodec.decodeDiscover(json("{context: [{positive: 1, negative: 2}], limit: 1}"))
                         .query())
                 .isInstanceOf(Query.Context.class);

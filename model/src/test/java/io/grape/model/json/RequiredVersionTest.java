@@ -131,7 +131,9 @@ class RequiredVersionTest {
             versions.put("collection option " + option, ofCollectionOptions(with(option)));
         }
         Stream.concat(
-                        Stream.of(StrictMode.Limit.values()).map(StrictMode.Limit::member),
+                        Stream.concat(
+                                Stream.of(StrictMode.REQUIRE_TENANT_FILTER),
+                                Stream.of(StrictMode.Limit.values()).map(StrictMode.Limit::member)),
                         Stream.of(StrictMode.Permission.values()).map(StrictMode.Permission::member))
                 .forEach(setting -> versions.put(
                         "strict mode " + setting, ofCollectionOptions(new StrictMode(with(setting)).toOptions())));

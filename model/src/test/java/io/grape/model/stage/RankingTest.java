@@ -23,7 +23,7 @@ class RankingTest {
                 List.of(hit(-1, 0f, Long.MAX_VALUE), hit(2, -0f, Long.MAX_VALUE - 1), hit(3, 1, 0.5), hit(3, 1, 0.5));
         if (stage.request().query() instanceof Query.Sample) {
             // An order value would be taken for a drawn priority.
-            hits = hits.stream().map(hit -> hit.rescored(1)).toList();
+            hits = hits.stream().map(hit -> hit.rescored(1, null)).toList();
         }
         return Ranking.best(hits, Ranking.of(stage, metric), StageHit::id, 3).stream()
                 .map(hit -> hit.id().number())

@@ -78,7 +78,7 @@ class StageCodecTest {
     private static final StagePlan PLAN = new StagePlan("acorn", false, 5, List.of("year"), 64, 1, 2);
     private static final List<StageResult> RESULTS = List.of(
             new StageResult.Points(
-                    List.of(HIT, HIT.rescored(Float.POSITIVE_INFINITY)),
+                    List.of(HIT, HIT.rescored(Float.POSITIVE_INFINITY, null)),
                     Metric.MANHATTAN,
                     new IdPosition(PointId.of(-1), -1024),
                     PLAN),

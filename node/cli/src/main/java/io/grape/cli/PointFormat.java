@@ -33,6 +33,7 @@ record PointFormat(PayloadSelector payload, VectorSelector vectors) {
 
     ObjectNode rankedJson(Hit hit) {
         ObjectNode json = idJson(hit.id()).put("score", hit.score()).setAll(json(hit));
+        ResultCodec.putPrefetchScores(json, hit.prefetch());
         Number orderValue = hit.orderValue();
         return orderValue == null ? json : json.set("orderValue", Trees.scalar(orderValue));
     }
@@ -44,7 +45,9 @@ record PointFormat(PayloadSelector payload, VectorSelector vectors) {
     String rankedLine(Hit hit) {
         Number orderValue = hit.orderValue();
         String rank = orderValue == null ? String.format(Locale.ROOT, "%.6f", hit.score()) : orderValue.toString();
-        return String.format(Locale.ROOT, "%20s  %10s%s", hit.id(), rank, partsText(hit));
+        String scores =
+                hit.prefetch().isEmpty() ? "" : "  " + ResultCodec.putPrefetchScores(Trees.object(), hit.prefetch());
+        return String.format(Locale.ROOT, "%20s  %10s%s%s", hit.id(), rank, partsText(hit), scores);
     }
 
     private ObjectNode parts(Hit point) {

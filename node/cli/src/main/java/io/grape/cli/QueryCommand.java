@@ -33,7 +33,8 @@ import tools.jackson.databind.JsonNode;
 final class QueryCommand extends PointsCommand {
     private static final List<String> STAGE_MEMBERS =
             List.of("query", "prefetch", "using", "filter", "params", "score_threshold", "limit", "lookup_from");
-    private static final List<String> RESULT_MEMBERS = List.of("offset", "with_payload", "with_vector", "shard_key");
+    private static final List<String> RESULT_MEMBERS =
+            List.of("offset", "with_payload", "with_vector", "with_prefetch_scores", "shard_key");
     private static final List<String> GROUP_MEMBERS = List.of("group_by", "group_size", "with_lookup");
 
     @Mixin
@@ -83,7 +84,7 @@ final class QueryCommand extends PointsCommand {
     private static void checkMembers(Input stage, Stream<String> extraMembers) {
         stage.allowOnly(Stream.concat(STAGE_MEMBERS.stream(), extraMembers).toArray(String[]::new));
         if (stage.has("params")) {
-            stage.get("params").allowOnly("hnsw_ef", "exact", "idf");
+            stage.get("params").allowOnly("hnsw_ef", "exact", "idf", "max_sparse_dims");
         }
         stage.get("prefetch").oneOrMany(prefetch -> prefetch).forEach(prefetch -> checkMembers(prefetch, Stream.of()));
     }

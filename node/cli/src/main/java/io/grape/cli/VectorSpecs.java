@@ -13,7 +13,7 @@ final class VectorSpecs {
     static final String SYNTAX = "DIMENSION:METRIC[:float16|:uint8][:multi], sparse or bm25";
 
     private static final Pattern DENSE =
-            Pattern.compile("(\\d{1,9}):(\\w+)(?::(float32|float16|uint8|turbo4))?(:multi)?");
+            Pattern.compile("(\\d{1,9}):(\\w+)(?::(float32|float16|uint8|turbo(?:4|8|16)))?(:multi)?");
 
     private VectorSpecs() {}
 

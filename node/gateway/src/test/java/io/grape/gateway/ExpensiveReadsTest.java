@@ -89,12 +89,14 @@ class ExpensiveReadsTest {
     }
 
     @Test
-    void hugeLimitFailsOnlyIfTooManyPointsMatch() {
+    void hugeLimitFailsOnlyIfTheResultExceedsTheMemory() {
         assertThat(query("{'query':" + copies(8192, "1") + ",'limit':999999999}"))
                 .startsWith("200")
                 .contains("8192.0");
-        assertThat(query("{'query':{'order_by':'k'},'offset':99990}"))
+        assertThat(query("{'query':{'order_by':'k'},'offset':16999,'limit':999999999}"))
+                .contains("\"order_value\":16999");
+        assertThat(query("{'query':{'order_by':'k'},'limit':999999999,'with_vector':true}"))
                 .startsWith("400")
-                .contains("100000", "limits.max-k");
+                .contains("lower the limit");
     }
 }

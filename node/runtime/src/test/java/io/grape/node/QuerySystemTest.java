@@ -313,7 +313,7 @@ class QuerySystemTest {
         Hit hit = hits(fused.withPayload(PayloadSelector.include("at.lon", "o[].p", "n.x"))
                         .withVectors(VectorSelector.of("terms")))
                 .getFirst();
-        assertThat(hit.payload()).isEqualTo(json("{'at':{'lon':1},'o':[{'p':1}]}"));
+        assertThat(hit.payload()).isEqualTo(json("{'n':10,'at':{'lon':1},'o':[{'p':1},3]}"));
         assertThat(hit.vectors()).isEqualTo(Map.of("terms", term(3, 0)));
         assertThat(hits(fused.withPayload(PayloadSelector.exclude("at", "day", "tags", "o[0].p")))
                         .getFirst()
@@ -623,7 +623,7 @@ class QuerySystemTest {
         assertRejected(nearest(X).using("absent"), ErrorCode.UNKNOWN_VECTOR, "absent", "line");
         assertRejected(nearest(X).withVectors(VectorSelector.of("absent")), ErrorCode.UNKNOWN_VECTOR, "absent");
         assertRejected(nearest(PointId.of(9)), ErrorCode.UNKNOWN_POINT, "id 9");
-        assertRejected(nearest(PointId.of(5)), ErrorCode.BAD_REQUEST, "point 5 has no vector");
+        assertRejected(nearest(PointId.of(5)), ErrorCode.UNKNOWN_POINT, "point 5 has no vector");
         assertRejected(QueryRequest.of(Query.OrderBy.asc("tags")), ErrorCode.BAD_REQUEST, "KEYWORD", "INTEGER");
     }
 }

@@ -147,6 +147,7 @@ public record MessageChoice(RequestRouter router, CollectionInfo collection) {
         if (vector == null
                 || vector.spec().dimension() != values.length
                 || query.limit() > MessageLimits.MAX_K
+                || query.offset() != 0
                 || query.idfCorpus() != null
                 || selectsVectors(query)) {
             return null;

@@ -57,6 +57,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects the {@link Coordinator} to the cluster for one call. Blocks, and is used by one thread at a time. */
 public final class QueryCall implements StageTransport {
+    /** The estimated heap of one entry of {@link Hit#prefetch}, with its node in a response. */
+    private static final long PREFETCH_SCORE_BYTES = 256;
+
     private final RequestRouter router;
     private final CollectionInfo collection;
     private final long nameHash;
@@ -96,10 +99,11 @@ public final class QueryCall implements StageTransport {
         }
         List<QueryResult> results = new ArrayList<>(requests.size());
         for (RankedHits ranked : coordinator().query(requests)) {
-            results.add(new QueryResult(
-                    ranked.toHits(requests.get(results.size()).withVectors()),
-                    ranked.plans(),
-                    List.copyOf(lastPositions.values())));
+            QueryRequest request = requests.get(results.size());
+            if (request.withPrefetchScores()) {
+                onAllocated(PREFETCH_SCORE_BYTES * ranked.prefetchScoreCount());
+            }
+            results.add(new QueryResult(ranked.toHits(request), ranked.plans(), List.copyOf(lastPositions.values())));
         }
         return results;
     }

@@ -39,7 +39,8 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
         UpdateCost.check(operations);
         BitSet allShards = new BitSet();
         allShards.set(0, table.shardCount());
-        return new UpdateWrite(collection, operations, allShards);
+        return new UpdateWrite(
+                collection, operations.stream().map(Updates::withoutRepeatedIds).toList(), allShards);
     }
 
     @Override

@@ -82,7 +82,10 @@ public final class Coordinator {
         boolean isSearch = request.query() instanceof Query.Nearest nearest
                 && nearest.vector() instanceof Vector
                 && nearest.mmr() == null;
-        return isSearch && request.prefetch().isEmpty() && request.lookupFrom() == null
+        return isSearch
+                        && request.offset() < QueryEvaluator.DEEP_OFFSET
+                        && request.prefetch().isEmpty()
+                        && request.lookupFrom() == null
                 ? Stage.Points.of(request.offset(0).limit(request.offset() + request.limit()))
                 : null;
     }

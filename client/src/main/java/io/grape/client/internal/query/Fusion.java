@@ -20,18 +20,24 @@ final class Fusion {
         Map<PointId, StageHit> fused = new HashMap<>();
         for (int input = 0; input < inputs.size(); input++) {
             List<StageHit> hits = inputs.get(input).hits();
+            List<Float> weights = ((Query.Fusion) request.query()).weights();
+            double weight = weights.isEmpty() ? 1 : weights.get(input);
             IntToDoubleFunction scores = request.query() instanceof Query.Rrf rrf
-                    ? reciprocalRanks(rrf, input)
-                    : standardised(inputs.get(input));
+                    ? reciprocalRanks(rrf.k(), weight)
+                    : standardised(inputs.get(input), weight);
             // An ordered prefetch lists a point once per value.
             Set<PointId> seen = new HashSet<>();
             for (int rank = 0; rank < hits.size(); rank++) {
-                StageHit hit = hits.get(rank).rescored((float) scores.applyAsDouble(rank));
+                StageHit hit = hits.get(rank)
+                        .rescored(
+                                (float) scores.applyAsDouble(rank),
+                                hits.get(rank).orderValue());
                 if (seen.add(hit.id())) {
                     fused.merge(
                             hit.id(),
                             hit,
-                            (a, b) -> (a.version() < b.version() ? b : a).rescored(a.score() + b.score()));
+                            (a, b) -> (a.version() < b.version() ? b : a)
+                                    .rescored(a.score() + b.score(), a.orderValue()));
                 }
             }
         }
@@ -42,13 +48,12 @@ final class Fusion {
         return Ranking.best(kept, Ranking.byScore(false, StageHit::score, StageHit::position), StageHit::id, limit);
     }
 
-    private static IntToDoubleFunction reciprocalRanks(Query.Rrf rrf, int input) {
-        double weight = rrf.weights().isEmpty() ? 1 : rrf.weights().get(input);
-        return rank -> weight <= 0 ? 0 : 1 / (rrf.k() - 1 + (rank + 1) / weight);
+    private static IntToDoubleFunction reciprocalRanks(int k, double weight) {
+        return rank -> weight <= 0 ? 0 : 1 / (k - 1 + (rank + 1) / weight);
     }
 
     /** Maps three standard deviations on each side of the mean to the range from 0 to 1, where 1 is best. */
-    private static IntToDoubleFunction standardised(RankedHits input) {
+    private static IntToDoubleFunction standardised(RankedHits input, double weight) {
         List<StageHit> hits = input.hits();
         int direction = Ranking.isAscending(input.metric()) ? -1 : 1;
         double mean = hits.stream().mapToDouble(StageHit::score).average().orElse(0);
@@ -56,6 +61,7 @@ final class Fusion {
                 .mapToDouble(hit -> Math.pow(hit.score() - mean, 2))
                 .sum();
         double deviation = Math.sqrt(squares / (hits.size() - 1));
-        return rank -> deviation > 0 ? 0.5 + direction * (hits.get(rank).score() - mean) / (6 * deviation) : 0.5;
+        double scale = deviation > 0 ? direction / (6 * deviation) : 0;
+        return rank -> weight * (0.5 + scale * (hits.get(rank).score() - mean));
     }
 }

@@ -91,6 +91,6 @@ final class GroupLookup {
         if (value instanceof Number number) {
             return number.doubleValue() < 0 ? Optional.empty() : Optional.of(PointId.of(number.longValue()));
         }
-        return Optional.ofNullable(PointId.tryParseUuid(value.toString())).map(PointId::of);
+        return Optional.ofNullable(PointId.tryParseUuidId(value.toString())).map(PointId::of);
     }
 }

@@ -5,7 +5,6 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReason;
 import io.grape.model.Checks;
-import io.grape.model.ModelException;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.VectorInput;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -159,9 +159,21 @@ final class InputResolver {
                 item -> new Query.ScoredExample(vectors.apply(item.example()), item.score());
         Query query = switch (request.query()) {
             case Query.Nearest nearest -> new Query.Nearest(vectors.apply(nearest.vector()), nearest.mmr());
-            case Query.Recommend recommend ->
-                new Query.Recommend(
-                        map(recommend.positive(), vectors), map(recommend.negative(), vectors), recommend.strategy());
+            case Query.Recommend recommend -> {
+                Predicate<VectorInput> isUsed = input -> !recommend.skipsMissing()
+                        || !(input instanceof PointId id)
+                        || storedVector(sourceOf(request, keys), id) != null;
+                yield new Query.Recommend(
+                        recommend.positive().stream()
+                                .filter(isUsed)
+                                .map(vectors)
+                                .toList(),
+                        recommend.negative().stream()
+                                .filter(isUsed)
+                                .map(vectors)
+                                .toList(),
+                        recommend.strategy());
+            }
             case Query.Discover discover ->
                 new Query.Discover(vectors.apply(discover.target()), map(discover.context(), pairs));
             case Query.Context context -> new Query.Context(map(context.pairs(), pairs));
@@ -191,12 +203,19 @@ final class InputResolver {
         }
     }
 
+    private @Nullable Vector storedVector(Source source, PointId id) {
+        return requirePoint(found.getOrDefault(source, Map.of()), id).vectors().get(source.vector());
+    }
+
     private Vector vectorOf(Source source, PointId id, Excluded excluded) {
         StageHit point = requirePoint(found.getOrDefault(source, Map.of()), id);
         Vector vector = point.vectors().get(source.vector());
         if (vector == null) {
-            throw ModelException.badRequest("point " + id + " has no vector " + Checks.quote(source.vector())
-                    + "; choose another point or vector");
+            throw new GrapeException(
+                    ErrorCode.UNKNOWN_POINT,
+                    ErrorDetails.of(ErrorReason.QUERY_INPUT, ""),
+                    "point " + id + " has no vector " + Checks.quote(source.vector())
+                            + "; choose another point or vector");
         }
         if (source.collection().equals(transport)) {
             if (source.isInherited()) {

@@ -14,6 +14,7 @@ import io.grape.model.stage.IdRestriction;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,9 @@ final class QueryEvaluator {
     /** A formula must have a prefetch to be valid, but the groups need only the scores. */
     private static final List<QueryRequest> COMPLETED_PREFETCH = List.of(QueryRequest.of(new Query.IdOrder()));
 
+    /** From this offset on, the payloads and vectors of the skipped hits are worth avoiding. */
+    static final int DEEP_OFFSET = 1024;
+
     private final StageTransport transport;
     private final StageRunner runner;
     private final LongSupplier seeds;
@@ -40,7 +44,7 @@ final class QueryEvaluator {
             @Nullable PayloadPath groupBy,
             @Nullable IdRestriction restriction) {
         boolean isFusion() {
-            return request.query() instanceof Query.Rrf || request.query() instanceof Query.Dbsf;
+            return request.query() instanceof Query.Fusion;
         }
 
         int offset() {
@@ -49,6 +53,15 @@ final class QueryEvaluator {
 
         int end() {
             return offset() + request.limit();
+        }
+
+        boolean isDeepPage() {
+            Query query = request.query();
+            boolean hasMmr = query instanceof Query.Nearest nearest && nearest.mmr() != null;
+            return offset() >= DEEP_OFFSET
+                    && !isFusion()
+                    && !hasMmr
+                    && !(query instanceof Query.IdOrder || query instanceof Query.Sample);
         }
 
         /** Fusion reads no points itself, so its prefetches return the selected fields from their own snapshots. */
@@ -126,10 +139,13 @@ final class QueryEvaluator {
             StageRunner.Merged result = node.isFusion() ? null : merged.next();
             List<StageHit> hits =
                     result == null ? Fusion.fuse(node.request(), inputs, node.end()) : finish(node, result, plans);
+            int first = node.offset() - (result == null ? 0 : result.skipped());
+            List<StageHit> page = hits.subList(Math.min(first, hits.size()), hits.size());
             results.add(new RankedHits(
-                    hits.subList(Math.min(node.offset(), hits.size()), hits.size()),
+                    defersContents(node) ? withContents(page, node.request()) : page,
                     result == null ? Metric.DOT : result.metric(),
-                    plans));
+                    plans,
+                    inputs));
         }
         return results;
     }
@@ -147,6 +163,13 @@ final class QueryEvaluator {
                     .limit(Math.max(1, candidates(node, nearest.mmr())))
                     .withVectors(new VectorSelector(request.withVectors().all(), vectors));
         }
+        if (defersContents(node)) {
+            request = request.withPayload(PayloadSelector.NONE).withVectors(VectorSelector.NONE);
+        }
+        if (node.isDeepPage()) {
+            request = request.limit(Math.min(node.end(), Integer.MAX_VALUE - node.offset()))
+                    .offset(node.offset());
+        }
         List<Map<PointId, Float>> prefetched = new ArrayList<>();
         for (RankedHits input : inputs) {
             Map<PointId, Float> scores = new LinkedHashMap<>();
@@ -155,6 +178,28 @@ final class QueryEvaluator {
         }
         long seed = request.query() instanceof Query.Sample ? seeds.getAsLong() : 0;
         return new Stage.Points(request, prefetched, null, seed, node.groupBy(), null, null, node.restriction(), false);
+    }
+
+    /** One group can skip the offset itself, but each of several would return all the points before the page. */
+    private boolean defersContents(Node node) {
+        return node.isDeepPage() && !transport.needsOneSnapshot(Stage.Points.of(node.request()));
+    }
+
+    /** Reads the selected fields of ranked hits, and leaves out those that have since stopped matching. */
+    private List<StageHit> withContents(List<StageHit> ranked, QueryRequest request) {
+        QueryRequest lookup = QueryRequest.of(new Query.IdOrder())
+                .filter(request.filter())
+                .shardKey(request.shardKey())
+                .withPayload(request.withPayload())
+                .withVectors(request.withVectors())
+                .limit(Integer.MAX_VALUE);
+        Map<PointId, StageHit> contents = new HashMap<>();
+        runner.readPages(ranked.stream().map(StageHit::pointId).toList(), ids -> Stage.Points.among(ids, lookup))
+                .forEach(hit -> contents.put(hit.id(), hit));
+        return ranked.stream()
+                .filter(hit -> contents.containsKey(hit.id()))
+                .map(hit -> Objects.requireNonNull(contents.get(hit.id())).rescored(hit.score(), hit.orderValue()))
+                .toList();
     }
 
     private List<StageHit> finish(Node node, StageRunner.Merged merged, List<GroupPlan> plans) {

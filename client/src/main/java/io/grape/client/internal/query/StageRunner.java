@@ -34,9 +34,13 @@ final class StageRunner {
     private final StageTransport transport;
     private long resultBytes;
 
-    /** A merged stage. {@code next} is where a read in id order continues, if some group cut it short. */
+    /** A merged stage. {@code next} is where a read in id order continues, if some group cut it short, and {@code skipped} the rank of the first hit. */
     record Merged(
-            List<StageHit> hits, Metric metric, @Nullable IdPosition next, Map<Integer, StagePlan> plans) {}
+            List<StageHit> hits,
+            Metric metric,
+            @Nullable IdPosition next,
+            Map<Integer, StagePlan> plans,
+            int skipped) {}
 
     StageRunner(StageTransport transport) {
         this.transport = transport;
@@ -185,6 +189,9 @@ final class StageRunner {
         IdPosition next = null;
         for (Map.Entry<Integer, List<StageResult>> reply : replies.entrySet()) {
             StageResult result = reply.getValue().get(index);
+            if (result instanceof StageResult.Points all && all.skipped() > 0) {
+                return new Merged(all.hits(), all.metric(), null, Map.of(reply.getKey(), all.plan()), all.skipped());
+            }
             if (result instanceof StageResult.Points points && (plans.isEmpty() || points.metric() == metric)) {
                 hits.addAll(points.hits());
                 plans.put(reply.getKey(), points.plan());
@@ -203,7 +210,7 @@ final class StageRunner {
         if (grouping != null) {
             hits.sort(Ranking.of(stage, metric));
             List<StageHit> selected = grouping.select(hits);
-            return new Merged(selected, metric, null, plans);
+            return new Merged(selected, metric, null, plans, 0);
         }
         if (next != null) {
             IdPosition end = next;
@@ -217,9 +224,9 @@ final class StageRunner {
                 hit -> Arrays.asList(hit.id(), isSample ? null : hit.orderValue()),
                 stage.request().limit());
         if (isSample) {
-            best.replaceAll(hit -> hit.rescored(hit.score()));
+            best.replaceAll(hit -> hit.rescored(hit.score(), null));
         }
-        return new Merged(best, metric, next, plans);
+        return new Merged(best, metric, next, plans, 0);
     }
 
     /** Accounts for hits that the call keeps; throws if they do not fit. */

@@ -92,7 +92,7 @@ class CoordinatorTest {
     }
 
     private String query(QueryRequest request) {
-        return coordinator.query(List.of(request)).getFirst().toHits(VectorSelector.NONE).stream()
+        return coordinator.query(List.of(request)).getFirst().toHits(request).stream()
                 .map(hit -> String.format(Locale.ROOT, "%s:%.2f", hit.id(), hit.score()))
                 .collect(Collectors.joining(" "));
     }
@@ -113,7 +113,7 @@ class CoordinatorTest {
         QueryRequest rrf = QueryRequest.rrf(nearest(1), nearest(2)).where(Filter.hasVector(""));
         assertThat(query(rrf.scoreThreshold(0.5f))).isEqualTo("3:0.75 1:0.50");
         assertThat(query(rrf.query(new Query.Rrf(1, List.of(2f, 0f))))).isEqualTo("1:2.00 2:1.00 3:0.67");
-        assertThat(query(rrf.query(new Query.Dbsf()))).isEqualTo("3:0.83 1:0.67 2:0.50");
+        assertThat(query(rrf.query(Query.Dbsf.DEFAULT))).isEqualTo("3:0.83 1:0.67 2:0.50");
         assertThat(requests).hasSize(3);
         assertThat(sent(0).request()).isEqualTo(nearest(1).where(Filter.hasVector("")));
     }

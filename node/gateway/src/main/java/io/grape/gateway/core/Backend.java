@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Backend implements AutoCloseable {
     /** The release of Qdrant whose API is served. Clients compare it with their own version. */
-    public static final String QDRANT_VERSION = "1.19.0";
+    public static final String QDRANT_VERSION = "1.21.0";
 
     /** Limits the headers of a request, in bytes: a token of the maximum length, and the usual 8 KiB for the others. */
     public static final int MAX_HEADER_BYTES = (16 + 8) << 10;

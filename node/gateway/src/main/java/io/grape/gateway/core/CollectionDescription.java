@@ -8,6 +8,7 @@ import io.grape.model.json.Trees;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.shards.health.ClusterHealth;
 import io.grape.shards.health.ShardView;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -23,6 +24,8 @@ final class CollectionDescription {
          "params": {"shard_number": 1, "replication_factor": 1, "write_consistency_factor": 1,
                     "on_disk_payload": true},
          "quantization_config": null}""");
+
+    private static final Map<String, Integer> EF_CONSTRUCT_BY_EFFORT = Map.of("low", 64, "high", 200, "xhigh", 400);
 
     private CollectionDescription() {}
 
@@ -56,11 +59,18 @@ final class CollectionDescription {
 
     private static ObjectNode config(CollectionSchema schema) {
         ObjectNode config = (ObjectNode) DEFAULT_CONFIG.deepCopy();
+        String effort = schema.options().at("/hnsw_config/indexing_effort").asString("");
+        config.withObjectProperty("hnsw_config").put("ef_construct", EF_CONSTRUCT_BY_EFFORT.getOrDefault(effort, 100));
         SchemaCodec.encode(schema).forEachEntry((name, value) -> {
             switch (name) {
                 case "hnsw_config", "wal_config", "optimizers_config" ->
                     value.forEachEntry(config.withObjectProperty(name.replace("optimizers", "optimizer"))::set);
                 case "strict_mode_config" -> config.set(name, value);
+                case "rescoring_strategy" -> {
+                    if (!value.asString("").equals("auto")) {
+                        config.set(name, value);
+                    }
+                }
                 case "quantization_config", "metadata" -> {
                     if (!value.isEmpty()) {
                         config.set(name, value);

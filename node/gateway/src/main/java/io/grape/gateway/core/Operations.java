@@ -2,12 +2,14 @@ package io.grape.gateway.core;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Position;
 import io.grape.client.collection.ScrollPage;
 import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.json.Trees;
 import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.ScrollRequest;
@@ -22,6 +24,8 @@ import io.grape.shards.ShardTable;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The operations whose meaning in Qdrant's API differs from one call of the client. Blocking and thread-safe. */
@@ -89,6 +93,18 @@ public final class Operations {
     /** Returns Qdrant's {@code CollectionInfo} in its REST form, with every member that typed clients require. */
     public ObjectNode describe(String name) {
         return CollectionDescription.of(collection(name, null), client, host.shards());
+    }
+
+    /** Returns the aliases of collections in their REST form. */
+    public static JsonNode aliases(List<CollectionInfo> collections) {
+        ObjectNode result = Trees.object();
+        ArrayNode aliases = result.putArray("aliases");
+        for (CollectionInfo info : collections) {
+            info.aliases()
+                    .forEach(alias ->
+                            aliases.addObject().put("alias_name", alias).put("collection_name", info.name()));
+        }
+        return result;
     }
 
     /** Commits a schema change, and returns its operation id: the new version of the schema. */

@@ -5,6 +5,7 @@ import io.grape.client.GrapeClient;
 import io.grape.model.json.Input;
 import io.grape.model.json.ShardKeyCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.json.UpdateRequests;
 import io.grape.model.key.ShardKey;
 import io.grape.model.schema.Sharding;
 import java.util.List;
@@ -26,6 +27,8 @@ public final class ShardKeyOperations {
     /** Creates a key. Its hash decides where it is stored, so the options for placing it are only validated. */
     public static void create(GrapeClient client, CollectionClient collection, Input request) {
         ShardKey key = ShardKeyCodec.key(request.get("shard_key"));
+        UpdateRequests.rejectUnknown(
+                request, "shard_key", "shards_number", "replication_factor", "placement", "initial_state");
         for (String name : List.of("shards_number", "replication_factor")) {
             Input count = request.get(name);
             count.require(count.or(1L, Input::integer) >= 1, "at least 1");
@@ -45,7 +48,7 @@ public final class ShardKeyOperations {
     /** Deletes a key and its points. Other members are rejected, because they may be meant to restrict the deletion. */
     public static void delete(CollectionClient collection, Input request) {
         ShardKey key = ShardKeyCodec.key(request.get("shard_key"));
-        request.allowOnly("shard_key", "timeout");
+        UpdateRequests.rejectUnknown(request, "shard_key");
         collection.deleteShardKey(key);
     }
 }

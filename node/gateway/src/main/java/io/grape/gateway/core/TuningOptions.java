@@ -40,13 +40,20 @@ public final class TuningOptions {
             }
             case "sparse", "index" -> {
                 checkMembers(in);
-                if (in.get("datatype").is("turbo4")) {
-                    throw ModelException.invalid(in.get("datatype")
-                            + " is turbo4, which applies only to dense vectors; use float32, float16 or uint8");
+                if (in.get("datatype").or("", Input::string).startsWith("turbo")) {
+                    throw ModelException.invalid(
+                            in.get("datatype") + " is " + in.get("datatype").string()
+                                    + ", which applies only to dense vectors; use float32, float16 or uint8");
                 }
             }
-            case "params", "dense", "payload", "hnsw_config", "wal_config", "optimizers_config", "optimizer_config" ->
-                checkMembers(in);
+            case "params",
+                    "dense",
+                    "payload",
+                    "id_tracker",
+                    "hnsw_config",
+                    "wal_config",
+                    "optimizers_config",
+                    "optimizer_config" -> checkMembers(in);
             case "field_schema" -> checkIndex(in);
             case "quantization_config", "quantization" -> checkQuantization(in);
             case "on_disk",
@@ -60,6 +67,9 @@ public final class TuningOptions {
                     "range",
                     "enable_hnsw" -> in.bool();
             case "memory", "type", "compression", "datatype" -> in.string();
+            case "indexing_algorithm" -> oneOf(in, List.of("auto", "hnsw"));
+            case "indexing_effort" -> oneOf(in, List.of("low", "medium", "high", "xhigh"));
+            case "rescoring_strategy" -> oneOf(in, List.of("auto", "by_segment", "by_shard"));
             case "m",
                     "payload_m",
                     "full_scan_threshold",

@@ -1,6 +1,8 @@
 package io.grape.gateway.grpc;
 
+import io.grape.client.collection.CollectionInfo;
 import io.grape.gateway.core.Access;
+import io.grape.gateway.core.Operations;
 import io.grape.gateway.core.SchemaRequests;
 import io.grape.gateway.core.ShardKeyOperations;
 import io.grape.gateway.core.TuningOptions;
@@ -10,7 +12,6 @@ import io.grape.model.schema.Names;
 import io.qdrant.client.grpc.Collections;
 import io.qdrant.client.grpc.CollectionsGrpc;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The supported methods of {@code qdrant.Collections}. */
 final class CollectionMethods {
@@ -21,11 +22,17 @@ final class CollectionMethods {
                 Rpc.of(CollectionsGrpc.getListMethod(), Access.READ_COLLECTIONS, CollectionMethods::list),
                 Rpc.of(CollectionsGrpc.getGetMethod(), Access.READ_COLLECTIONS, CollectionMethods::describe),
                 Rpc.of(CollectionsGrpc.getCollectionExistsMethod(), Access.READ_COLLECTIONS, CollectionMethods::exists),
-                Rpc.of(CollectionsGrpc.getListAliasesMethod(), Access.READ_COLLECTIONS, call -> aliases(call, null)),
+                Rpc.of(
+                        CollectionsGrpc.getListAliasesMethod(),
+                        Access.READ_COLLECTIONS,
+                        call -> aliases(call, call.operations().client().listCollections())),
                 Rpc.of(
                         CollectionsGrpc.getListCollectionAliasesMethod(),
                         Access.READ_COLLECTIONS,
-                        call -> aliases(call, call.collection().describe().name())),
+                        call -> aliases(
+                                call,
+                                call.operations().client().findCollection(call.collectionName()).stream()
+                                        .toList())),
                 Rpc.of(
                         CollectionsGrpc.getListShardKeysMethod(),
                         Access.READ_COLLECTIONS,
@@ -74,16 +81,8 @@ final class CollectionMethods {
                 .build());
     }
 
-    private static void aliases(RpcCall call, @Nullable String collection) {
-        call.reply(
-                "aliases",
-                call.operations().client().aliases().entrySet().stream()
-                        .filter(alias -> collection == null || alias.getValue().equals(collection))
-                        .map(alias -> Collections.AliasDescription.newBuilder()
-                                .setAliasName(alias.getKey())
-                                .setCollectionName(alias.getValue())
-                                .build())
-                        .toList());
+    private static void aliases(RpcCall call, List<CollectionInfo> collections) {
+        call.reply(Operations.aliases(collections));
     }
 
     private static void create(RpcCall call) {

@@ -111,19 +111,14 @@ final class GrapeMethods {
 
     private static Rpc rpc(String service, String name, Access access, Consumer<RpcCall> handler) {
         Descriptors.MethodDescriptor method = PROTO.findServiceByName(service).findMethodByName(name);
-        return new Rpc(
-                method,
-                DynamicMessage.getDefaultInstance(method.getInputType()),
-                DynamicMessage.getDefaultInstance(method.getOutputType()),
-                access,
-                handler);
+        return new Rpc(method, DynamicMessage.getDefaultInstance(method.getOutputType()), access, handler);
     }
 
     private static FileDescriptor load() {
         try (InputStream in = GrapeMethods.class.getResourceAsStream("grape.binpb")) {
-            return FileDescriptor.buildFrom(
+            return QdrantSchema.served(FileDescriptor.buildFrom(
                     FileDescriptorSet.parseFrom(in).getFile(0),
-                    new FileDescriptor[] {Value.getDescriptor().getFile(), Points.getDescriptor()});
+                    new FileDescriptor[] {Value.getDescriptor().getFile(), Points.getDescriptor()}));
         } catch (IOException | Descriptors.DescriptorValidationException ex) {
             throw new IllegalStateException("the descriptor of grape.proto is invalid", ex);
         }

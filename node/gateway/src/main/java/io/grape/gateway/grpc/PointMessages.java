@@ -2,8 +2,12 @@ package io.grape.gateway.grpc;
 
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
+import io.grape.client.collection.QueryOutcome;
+import io.grape.gateway.core.QueryBatch;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
+import io.grape.model.json.ResultCodec;
+import io.grape.model.json.Trees;
 import io.grape.model.key.ShardKey;
 import io.grape.model.query.DistanceMatrix;
 import io.grape.model.query.FacetCount;
@@ -35,6 +39,14 @@ final class PointMessages {
 
     static List<Points.RetrievedPoint> retrieved(List<Hit> hits) {
         return hits.stream().map(PointMessages::retrievedPoint).toList();
+    }
+
+    static Points.BatchResult batchResult(QueryOutcome outcome) {
+        Points.BatchResult.Builder result = Points.BatchResult.newBuilder().addAllResult(scored(outcome.hits()));
+        if (outcome.error() != null) {
+            ReplyTrees.merge(Trees.object("error", QueryBatch.encodeError(outcome.error())), result);
+        }
+        return result.build();
     }
 
     static Points.GroupsResult groups(List<HitGroup> groups) {
@@ -98,6 +110,9 @@ final class PointMessages {
         }
         if (hit.shardKey() != null) {
             point.setShardKey(shardKey(hit.shardKey()));
+        }
+        if (!hit.prefetch().isEmpty()) {
+            ReplyTrees.merge(ResultCodec.putPrefetchScores(Trees.object(), hit.prefetch()), point);
         }
         return point.build();
     }

@@ -5,6 +5,7 @@ import io.grape.client.CollectionClient;
 import io.grape.client.collection.ScrollPage;
 import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Operations;
+import io.grape.gateway.core.QueryBatch;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.QueryCodec;
 import io.grape.model.json.ReadCodec;
@@ -60,16 +61,10 @@ final class ReadMethods {
 
     private static Rpc batch(MethodDescriptor<?, ?> stub, Function<JsonNode, QueryRequest> decoder) {
         return Rpc.of(stub, Access.READ_COLLECTIONS, call -> {
-            List<QueryRequest> requests = call.get("searches").list(search -> decoder.apply(search.node()));
+            QueryBatch batch = new QueryBatch(call.body(), decoder);
             CollectionClient collection = call.collection();
-            for (QueryRequest request : requests) {
-                collection = collection(call, request, 1);
-            }
-            call.result(collection.queryBatch(requests).stream()
-                    .map(result -> Points.BatchResult.newBuilder()
-                            .addAllResult(PointMessages.scored(result.hits()))
-                            .build())
-                    .toList());
+            call.reserve(batch.resultBytes(collection));
+            call.result(batch.run(collection, (_, outcome) -> PointMessages.batchResult(outcome)));
         });
     }
 
@@ -82,8 +77,7 @@ final class ReadMethods {
     }
 
     private static CollectionClient collection(RpcCall call, QueryRequest request, long groupSize) {
-        return call.collection(
-                groupSize * (request.limit() + (long) request.offset()), request.withPayload(), request.withVectors());
+        return call.collection(groupSize * request.limit(), request.withPayload(), request.withVectors());
     }
 
     private static Rpc matrix(MethodDescriptor<?, ?> stub, Function<DistanceMatrix, Message> encoder) {

@@ -2,9 +2,10 @@ package io.grape.gateway.grpc;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.grape.model.json.Trees;
-import io.qdrant.client.grpc.Collections;
 import io.qdrant.client.grpc.JsonWithInt.Value;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
@@ -21,10 +22,21 @@ final class ReplyTrees {
     /** Sets the fields of {@code builder} from {@code tree} and returns the builder. */
     static <B extends Message.Builder> B merge(JsonNode tree, B builder) {
         Descriptor type = builder.getDescriptorForType();
+        Descriptor served = QdrantSchema.served(type);
+        if (!served.equals(type)) {
+            // A generated class keeps the fields that it lacks as unknown ones, which have the same encoding.
+            try {
+                builder.mergeFrom(
+                        merge(tree, DynamicMessage.newBuilder(served)).build().toByteString());
+            } catch (InvalidProtocolBufferException ex) {
+                throw new IllegalStateException(ex);
+            }
+            return builder;
+        }
         JsonNode tagged = tag(type, tree);
         for (FieldDescriptor field : type.getFields()) {
             RestNames.Member member = RestNames.member(field);
-            boolean bare = member.untagged() && !type.equals(Collections.VectorsConfig.getDescriptor());
+            boolean bare = member.untagged() && !type.getName().equals("VectorsConfig");
             set(builder, field, bare ? tree : tagged.path(member.name()));
         }
         return builder;
@@ -38,6 +50,10 @@ final class ReplyTrees {
             // Protobuf has no way to omit the tokenizer.
             case "TextIndexParams" -> Trees.object().put("tokenizer", "word").setAll((ObjectNode) tree);
             case "StemmingAlgorithm" -> Trees.object(tree.path("type").asString(), tree);
+            case "PrefetchResult" ->
+                tree.path("score").isNull()
+                        ? Trees.object("unscored", Trees.object()).setAll((ObjectNode) tree)
+                        : tree;
             case "OptimizerStatus" -> Trees.object().put("ok", tree.isString()).set("error", tree.path("error"));
             default -> tree;
         };
@@ -50,8 +66,9 @@ final class ReplyTrees {
                     merge(Trees.object("value", value).put("key", key), builder.newBuilderForField(field))
                             .build()));
         } else if (field.isRepeated()) {
-            node.forEach(element ->
-                    value(builder, field, element).ifPresent(value -> builder.addRepeatedField(field, value)));
+            // A null element keeps its position as an empty message.
+            node.forEach(element -> value(builder, field, element.isNull() ? Trees.object() : element)
+                    .ifPresent(value -> builder.addRepeatedField(field, value)));
         } else if (!node.isMissingNode()) {
             value(builder, field, node).ifPresent(value -> builder.setField(field, value));
         }

@@ -52,6 +52,10 @@ final class RequestMessage {
     private void merge(CodedInputStream in, byte[] bytes) throws IOException {
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            if (field == null) {
+                in.skipField(tag);
+                continue;
+            }
             boolean isPacked =
                     field.isPackable() && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
             if (!field.isRepeated()) {

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.grape.gateway.core.Backend;
 import io.grape.model.Checks;
@@ -23,8 +24,8 @@ final class RequestScanner {
     private static final int HEAP_PER_ROW = 128;
 
     /** Divides the components of a legacy multi-vector into rows, which are not messages. */
-    private static final FieldDescriptor ROW_COUNT =
-            Points.Vector.getDescriptor().findFieldByNumber(Points.Vector.VECTORS_COUNT_FIELD_NUMBER);
+    private static final FieldDescriptor ROW_COUNT = QdrantSchema.served(Points.Vector.getDescriptor())
+            .findFieldByNumber(Points.Vector.VECTORS_COUNT_FIELD_NUMBER);
 
     private RequestScanner() {}
 
@@ -32,14 +33,16 @@ final class RequestScanner {
      * Returns the estimated heap use of the decoded request, in bytes.
      *
      * @param isWrite whether to reject a second value for a field or oneof, for which the parser would drop the first
-     * @throws ModelException for an unknown field, which may be a condition or option from a later version of the API
+     * @throws ModelException for an unknown field that cannot be ignored
      * @throws IOException if the bytes are not a protobuf message
      */
-    static long heapBytes(byte[] request, Descriptor type, boolean isWrite) throws IOException {
-        return (long) HEAP_PER_BYTE * request.length + scan(CodedInputStream.newInstance(request), type, 1, isWrite);
+    static long heapBytes(byte[] request, Descriptor type, boolean isWrite, UnknownFields unknown) throws IOException {
+        return (long) HEAP_PER_BYTE * request.length
+                + scan(CodedInputStream.newInstance(request), type, 1, isWrite, unknown);
     }
 
-    private static long scan(CodedInputStream in, Descriptor type, int depth, boolean isWrite) throws IOException {
+    private static long scan(CodedInputStream in, Descriptor type, int depth, boolean isWrite, UnknownFields unknown)
+            throws IOException {
         Checks.range("nesting depth of messages", depth, 1, MAX_DEPTH);
         long bytes = HEAP_PER_MESSAGE;
         long seen = 0;
@@ -50,17 +53,17 @@ final class RequestScanner {
             if (isWrite && field != null && !field.isRepeated()) {
                 seen = checkFirstValue(field, seen);
             }
-            if (field != null && field.isPackable() && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+            if (field == null) {
+                skipUnknown(in, tag, type, unknown);
+            } else if (field.isPackable() && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
                 int length = in.readRawVarint32();
                 in.skipRawBytes(length);
                 bytes += (long) length * heapPerPackedByte(field);
-            } else if (field == null || wireType != field.getLiteType().getWireType()) {
-                throw ModelException.badRequest(
-                        type.getName() + " has the unknown field " + WireFormat.getTagFieldNumber(tag)
-                                + "; use only the features of Qdrant " + Backend.QDRANT_VERSION);
+            } else if (wireType != field.getLiteType().getWireType()) {
+                throw new InvalidProtocolBufferException(field.getFullName() + " has the wire type " + wireType);
             } else if (field.getType() == FieldDescriptor.Type.MESSAGE) {
                 int outer = in.pushLimit(in.readRawVarint32());
-                bytes += scan(in, field.getMessageType(), depth + 1, isWrite);
+                bytes += scan(in, field.getMessageType(), depth + 1, isWrite, unknown.within(field.getMessageType()));
                 in.popLimit(outer);
             } else if (field.equals(ROW_COUNT)) {
                 bytes += HEAP_PER_ROW * Math.min(Integer.toUnsignedLong(in.readUInt32()), maxRows);
@@ -70,6 +73,21 @@ final class RequestScanner {
             }
         }
         return bytes;
+    }
+
+    private static void skipUnknown(CodedInputStream in, int tag, Descriptor type, UnknownFields rule)
+            throws IOException {
+        boolean isSkipped = switch (rule) {
+            case IGNORED -> in.skipField(tag);
+            case IGNORED_IF_ZERO ->
+                WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_VARINT && in.readRawVarint64() == 0;
+            case REJECTED -> false;
+        };
+        if (!isSkipped) {
+            throw ModelException.badRequest(type.getName() + " has the unknown field "
+                    + WireFormat.getTagFieldNumber(tag)
+                    + ", which cannot safely be ignored; use only the features of Qdrant " + Backend.QDRANT_VERSION);
+        }
     }
 
     /** One byte can be a whole integer. Only the elements of vectors stay primitive. */

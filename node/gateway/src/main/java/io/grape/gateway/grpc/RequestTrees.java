@@ -11,7 +11,6 @@ import io.grape.model.json.PackedArray;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.rules.ValueRules;
-import io.qdrant.client.grpc.Common;
 import io.qdrant.client.grpc.JsonWithInt.Value;
 import io.qdrant.client.grpc.Points;
 import java.io.IOException;
@@ -39,7 +38,7 @@ public final class RequestTrees {
     private static final Descriptors.OneofDescriptor VALUE_KIND =
             Value.getDescriptor().getRealOneofs().getFirst();
     private static final Descriptors.OneofDescriptor VECTOR_KIND =
-            Points.Vector.getDescriptor().getRealOneofs().getFirst();
+            QdrantSchema.served(Points.Vector.getDescriptor()).getRealOneofs().getFirst();
 
     private RequestTrees() {}
 
@@ -50,9 +49,11 @@ public final class RequestTrees {
      * @param admission receives the estimated heap use in bytes before the memory is allocated; may block or throw
      * @throws ModelException if the bytes are not such a message, or it has no REST equivalent
      */
-    public static JsonNode parse(byte[] bytes, Descriptor type, boolean isWrite, LongConsumer admission) {
+    public static JsonNode parse(
+            byte[] bytes, Descriptor declared, boolean isWrite, UnknownFields unknown, LongConsumer admission) {
+        Descriptor type = QdrantSchema.served(declared);
         try {
-            admission.accept(RequestScanner.heapBytes(bytes, type, isWrite));
+            admission.accept(RequestScanner.heapBytes(bytes, type, isWrite, unknown));
             RequestMessage request = RequestMessage.parse(bytes, type);
             if (isWrite) {
                 WriteMessages.check(request);
@@ -94,6 +95,11 @@ public final class RequestTrees {
             case "StemmingAlgorithm" ->
                 ((ObjectNode) field(message, variant(message)))
                         .put("type", message.has(message.field("snowball")) ? "snowball" : "none");
+            case "TextQuery" -> {
+                ObjectNode query = object(message);
+                JsonNode bm25 = query.remove("bm25");
+                yield bm25 == null ? query : query.set("scoring", Trees.object("bm25", bm25));
+            }
             case "ShardKeySelector" -> shardKeySelector(object(message));
             // Protobuf cannot tell an empty placement, which is invalid, from none.
             case "CreateShardKey" -> object(message).removeIf(member -> member.isArray() && member.isEmpty());
@@ -156,7 +162,7 @@ public final class RequestTrees {
             } else if (tree.get(name) instanceof ArrayNode ids) {
                 ids.addAll((ArrayNode) value); // A legacy recommendation lists ids and vectors separately.
             } else if (tree.replace(name, value) != null
-                    && message.type().equals(Common.FieldCondition.getDescriptor())) {
+                    && message.type().getName().equals("FieldCondition")) {
                 throw ModelException.badRequest("a condition has both range and datetime_range; use two conditions");
             }
         }
@@ -166,7 +172,7 @@ public final class RequestTrees {
     /** REST puts {@code points} or {@code filter} directly into the operation. */
     private static boolean isInlined(FieldDescriptor field) {
         return field.getType() == FieldDescriptor.Type.MESSAGE
-                && field.getMessageType().equals(Points.PointsSelector.getDescriptor())
+                && field.getMessageType().getName().equals("PointsSelector")
                 && field.getRealContainingOneof() == null;
     }
 
@@ -196,7 +202,7 @@ public final class RequestTrees {
         for (Object element : elements) {
             // Qdrant drops empty conditions, and clients send them for absent ones. Only reads get here with one.
             if (!(element instanceof RequestMessage child
-                    && child.type().equals(Common.Condition.getDescriptor())
+                    && child.type().getName().equals("Condition")
                     && child.isEmpty())) {
                 array.add(value(field, element));
             }

@@ -58,7 +58,9 @@ final class RestNames {
             "HasIdCondition",
             "HasVectorCondition",
             "ListValue",
+            "MaxExpression",
             "MaxOptimizationThreads",
+            "MinExpression",
             "MultExpression",
             "MultiDenseVector",
             "NamedVectors",
@@ -84,6 +86,7 @@ final class RestNames {
             "VectorParamsMap",
             "VectorsConfig",
             "VectorsSelector",
+            "WithPrefetchScoresSelector",
             "WithVectorsSelector",
             "WriteOrdering");
 
@@ -104,8 +107,12 @@ final class RestNames {
     /** Variants that stand for the default vector. */
     private static final Set<String> DEFAULT_VECTOR = Set.of("Vectors.vector", "VectorsConfigDiff.params");
 
-    private static final Set<String> UNSET_CONSTANTS =
-            Set.of("Datatype.Default", "Memory.MemoryUnknown", "TokenizerType.Unknown");
+    private static final Set<String> UNSET_CONSTANTS = Set.of(
+            "Datatype.Default",
+            "IndexingAlgorithm.IndexingAlgorithmUnknown",
+            "IndexingEffort.IndexingEffortUnknown",
+            "Memory.MemoryUnknown",
+            "TokenizerType.Unknown");
 
     private static final Map<FieldDescriptor, Member> MEMBERS = new ConcurrentHashMap<>();
 
@@ -137,7 +144,7 @@ final class RestNames {
         return Trees.scalar(
                 type.equals("Distance") || type.equals("ReplicaState")
                         ? name
-                        : name.replace("FieldType", "")
+                        : name.replaceFirst("^(FieldType|IndexingAlgorithm|IndexingEffort|Rescoring)", "")
                                 .replaceAll("(?<=[a-z])(?=[A-Z])", "_")
                                 .toLowerCase(Locale.ROOT));
     }

@@ -15,23 +15,16 @@ import org.jspecify.annotations.Nullable;
  * One unary method.
  *
  * @param method its definition
- * @param request the empty request
  * @param response the empty response
  * @param access the role and scope that a caller needs
  * @param handler executes a call and fills in its response; may block
  */
-record Rpc(
-        Descriptors.MethodDescriptor method,
-        Message request,
-        Message response,
-        Access access,
-        Consumer<RpcCall> handler) {
+record Rpc(Descriptors.MethodDescriptor method, Message response, Access access, Consumer<RpcCall> handler) {
     /** Defines a method that has generated message classes. */
     static Rpc of(MethodDescriptor<?, ?> stub, Access access, Consumer<RpcCall> handler) {
         var schema = (ProtoMethodDescriptorSupplier) Objects.requireNonNull(stub.getSchemaDescriptor());
         return new Rpc(
-                schema.getMethodDescriptor(),
-                prototype(stub.getRequestMarshaller()),
+                QdrantSchema.served(schema.getMethodDescriptor()),
                 prototype(stub.getResponseMarshaller()),
                 access,
                 handler);
@@ -46,6 +39,13 @@ record Rpc(
     /** Returns whether the method may change data or the cluster. */
     boolean mayWrite() {
         return role() != null && role() != Role.READ;
+    }
+
+    /** Returns how the request treats an unknown field. */
+    UnknownFields unknownFields() {
+        boolean deletesData = method.getName().startsWith("Delete")
+                && !method.getService().getName().equals("Snapshots");
+        return role() == Role.WRITE || deletesData ? UnknownFields.IGNORED_IF_ZERO : UnknownFields.IGNORED;
     }
 
     /** Returns the name on the wire, such as {@code qdrant.Points/Query}. */

@@ -105,8 +105,12 @@ final class RpcCall {
     /** Returns the {@link #collection()} once there is heap for a result of the given size. */
     CollectionClient collection(long points, PayloadSelector payload, VectorSelector vectors) {
         CollectionClient collection = collection();
-        permit.get().grow(Operations.resultBytes(collection, points, payload, vectors));
+        reserve(Operations.resultBytes(collection, points, payload, vectors));
         return collection;
+    }
+
+    void reserve(long heapBytes) {
+        permit.get().grow(heapBytes);
     }
 
     /** Unlike REST, gRPC cannot stream the response while encoding it, and it has every vector in two encodings. */

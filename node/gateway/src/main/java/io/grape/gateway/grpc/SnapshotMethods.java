@@ -5,9 +5,11 @@ import io.grape.gateway.core.Access;
 import io.grape.gateway.core.SnapshotInfo;
 import io.grape.gateway.core.SnapshotJobs;
 import io.grape.gateway.core.SnapshotOperations;
+import io.grape.model.json.Input;
 import io.qdrant.client.grpc.SnapshotsGrpc;
 import io.qdrant.client.grpc.SnapshotsService.SnapshotDescription;
 import java.util.List;
+import java.util.concurrent.Future;
 
 /** The methods of {@code qdrant.Snapshots} that concern one collection. */
 final class SnapshotMethods {
@@ -21,9 +23,10 @@ final class SnapshotMethods {
     }
 
     private static void create(RpcCall call) {
-        call.reply(
-                "snapshot_description",
-                describe(SnapshotJobs.await(snapshots(call).create())));
+        Future<SnapshotInfo> job = snapshots(call).create();
+        if (call.get("wait").or(true, Input::bool)) {
+            call.reply("snapshot_description", describe(SnapshotJobs.await(job)));
+        }
     }
 
     private static void list(RpcCall call) {

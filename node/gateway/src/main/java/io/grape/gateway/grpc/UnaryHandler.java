@@ -125,7 +125,8 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
     private Message execute(byte[] bytes) {
         long startNs = System.nanoTime();
         Message.Builder response = rpc.response().newBuilderForType();
-        JsonNode body = RequestTrees.parse(bytes, rpc.method().getInputType(), rpc.mayWrite(), this::admit);
+        JsonNode body = RequestTrees.parse(
+                bytes, rpc.method().getInputType(), rpc.mayWrite(), rpc.unknownFields(), this::admit);
         CallTracer.OBSERVATION.get().setCollection(body.path("collection_name").asString(""));
         RpcCall execution = new RpcCall(this::operations, this::permit, body, isAtomic(), response);
         if (rpc.role() != null) {

@@ -7,6 +7,7 @@ import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.Host;
 import io.grape.gateway.http.Route;
+import io.grape.model.json.Input;
 import io.grape.model.json.Trees;
 import java.time.Instant;
 import java.util.List;
@@ -16,6 +17,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Routes for cluster information and telemetry. Grape sends telemetry nowhere. */
 final class ClusterRoutes {
+    private static final String SHARED_INDEXING = "/cluster/settings/shared_indexing";
+
     private final Host host;
     private final Instant startup;
     private final UUID runId;
@@ -38,6 +41,16 @@ final class ClusterRoutes {
                         COLLECTION + "/cluster",
                         Access.READ_COLLECTIONS,
                         call -> call.operations().cluster().of(call.name())),
+                // Qdrant also accepts the switch without effect if no indexing service is configured.
+                route(
+                        "GET",
+                        SHARED_INDEXING,
+                        Access.READ_CLUSTER,
+                        _ -> Trees.object().put("configured", false).put("enabled", false)),
+                route("PUT", SHARED_INDEXING, Access.ADMIN_CLUSTER, call -> {
+                    var _ = Input.of(call.body()).get("enabled").bool();
+                    return Trees.scalar(true);
+                }),
                 route("GET", "/telemetry", Access.READ_CLUSTER, this::telemetry));
     }
 

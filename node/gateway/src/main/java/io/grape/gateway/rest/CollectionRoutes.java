@@ -3,7 +3,6 @@ package io.grape.gateway.rest;
 import static io.grape.gateway.rest.RestCall.COLLECTION;
 import static io.grape.gateway.rest.RestCall.route;
 
-import io.grape.client.collection.CollectionInfo;
 import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.core.SchemaRequests;
@@ -20,8 +19,6 @@ import io.grape.model.schema.VectorSpec;
 import java.util.List;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Routes for collections, their schemas, aliases and shard keys. */
 final class CollectionRoutes {
@@ -52,13 +49,13 @@ final class CollectionRoutes {
                         "GET",
                         "/aliases",
                         Access.READ_COLLECTIONS,
-                        call -> aliases(call.client().listCollections())),
+                        call -> Operations.aliases(call.client().listCollections())),
                 route(
                         "GET",
                         COLLECTION + "/aliases",
                         Access.READ_COLLECTIONS,
-                        call -> aliases(List.of(
-                                call.client().fixedCollection(call.name()).info()))),
+                        call -> Operations.aliases(call.client().findCollection(call.name()).stream()
+                                .toList())),
                 route(
                         "GET",
                         COLLECTION + "/shards",
@@ -112,17 +109,6 @@ final class CollectionRoutes {
     private static JsonNode updateAliases(RestCall call) {
         call.client().updateAliases(SchemaCodec.decodeAliasActions(call.body()));
         return Trees.scalar(true);
-    }
-
-    private static JsonNode aliases(List<CollectionInfo> collections) {
-        ObjectNode result = Trees.object();
-        ArrayNode aliases = result.putArray("aliases");
-        for (CollectionInfo info : collections) {
-            info.aliases()
-                    .forEach(alias ->
-                            aliases.addObject().put("alias_name", alias).put("collection_name", info.name()));
-        }
-        return result;
     }
 
     private static JsonNode createShardKey(RestCall call) {

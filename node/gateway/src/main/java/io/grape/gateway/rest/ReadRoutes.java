@@ -1,16 +1,16 @@
 package io.grape.gateway.rest;
 
 import io.grape.client.CollectionClient;
+import io.grape.client.collection.QueryOutcome;
 import io.grape.client.collection.QueryResult;
 import io.grape.client.collection.ScrollPage;
 import io.grape.gateway.core.Access;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Operations;
+import io.grape.gateway.core.QueryBatch;
 import io.grape.gateway.http.Route;
-import io.grape.model.ModelException;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
-import io.grape.model.json.Input;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.QueryCodec;
 import io.grape.model.json.ReadCodec;
@@ -30,9 +30,10 @@ import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -52,10 +53,10 @@ final class ReadRoutes {
                 post("/query/groups", call -> groups(call, QueryCodec::decode)),
                 post("/search/groups", call -> groups(call, QueryCodec::decodeSearch)),
                 post("/recommend/groups", call -> groups(call, QueryCodec::decodeRecommend))));
-        routes.addAll(queries("/query", QueryCodec::decode, hits -> Trees.object("points", hits)));
-        routes.addAll(queries("/search", QueryCodec::decodeSearch, hits -> hits));
-        routes.addAll(queries("/recommend", QueryCodec::decodeRecommend, hits -> hits));
-        routes.addAll(queries("/discover", QueryCodec::decodeDiscover, hits -> hits));
+        routes.addAll(queries("/query", QueryCodec::decode, ReadRoutes::response));
+        routes.addAll(queries("/search", QueryCodec::decodeSearch, ReadRoutes::legacyResponse));
+        routes.addAll(queries("/recommend", QueryCodec::decodeRecommend, ReadRoutes::legacyResponse));
+        routes.addAll(queries("/discover", QueryCodec::decodeDiscover, ReadRoutes::legacyResponse));
         return routes;
     }
 
@@ -65,39 +66,42 @@ final class ReadRoutes {
 
     /** Returns the single and the batch route of one query syntax. */
     private static List<Route> queries(
-            String path, Function<JsonNode, QueryRequest> decoder, UnaryOperator<JsonNode> shape) {
+            String path,
+            Function<JsonNode, QueryRequest> decoder,
+            BiFunction<@Nullable QueryRequest, QueryOutcome, JsonNode> encoder) {
         return List.of(
-                post(path, call -> shape.apply(query(call, decoder.apply(call.body())))),
-                post(path + "/batch", call -> Trees.array(batch(call, decoder), shape)));
+                post(path, call -> {
+                    QueryRequest request = decoder.apply(call.body());
+                    QueryResult result = call.collection(request.limit(), request.withPayload(), request.withVectors())
+                            .query(request);
+                    return encoder.apply(request, new QueryOutcome(result.hits(), null));
+                }),
+                post(path + "/batch", call -> {
+                    QueryBatch batch = new QueryBatch(call.body(), decoder);
+                    CollectionClient collection = call.collection();
+                    call.reserve(batch.resultBytes(collection));
+                    return Trees.array(batch.run(collection, encoder), response -> response);
+                }));
     }
 
-    private static JsonNode query(RestCall call, QueryRequest request) {
-        return hits(
-                request,
-                call.collection(request.limit(), request.withPayload(), request.withVectors())
-                        .query(request));
+    private static JsonNode response(@Nullable QueryRequest request, QueryOutcome outcome) {
+        ObjectNode response = Trees.object("points", hits(request, outcome));
+        return outcome.error() == null ? response : response.set("error", QueryBatch.encodeError(outcome.error()));
     }
 
-    private static List<JsonNode> batch(RestCall call, Function<JsonNode, QueryRequest> decoder) {
-        if (call.body().hasNonNull("shard_key")) {
-            // Ignoring it would return the points of other tenants.
-            throw ModelException.badRequest("a batch has no shard_key of its own; put it in each search");
+    /** A plain list of hits has no place for an error. */
+    private static JsonNode legacyResponse(@Nullable QueryRequest request, QueryOutcome outcome) {
+        if (outcome.error() != null) {
+            throw outcome.error();
         }
-        List<QueryRequest> requests = Input.of(call.body()).get("searches").list(in -> decoder.apply(in.node()));
-        CollectionClient collection = call.collection();
-        call.reserve(requests.stream()
-                .mapToLong(request -> Operations.resultBytes(
-                        collection, request.limit(), request.withPayload(), request.withVectors()))
-                .sum());
-        List<QueryResult> results = collection.queryBatch(requests);
-        return IntStream.range(0, requests.size())
-                .mapToObj(i -> hits(requests.get(i), results.get(i)))
-                .toList();
+        return hits(request, outcome);
     }
 
-    private static JsonNode hits(QueryRequest request, QueryResult result) {
+    private static JsonNode hits(@Nullable QueryRequest request, QueryOutcome outcome) {
         return Trees.array(
-                result.hits(), hit -> ResultCodec.encodeHit(hit, request.withPayload(), request.withVectors()));
+                outcome.hits(),
+                hit -> ResultCodec.encodeHit(
+                        hit, Objects.requireNonNull(request).withPayload(), request.withVectors()));
     }
 
     private static JsonNode groups(RestCall call, Function<JsonNode, QueryRequest> decoder) {

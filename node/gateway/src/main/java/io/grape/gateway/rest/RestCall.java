@@ -20,7 +20,6 @@ import io.grape.model.schema.Names;
 import io.grape.model.strict.SourceRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +66,7 @@ final class RestCall {
         return Route.json(method, path, access, call -> {
             boolean isDrop = method.equals("DELETE");
             if (isDrop || access.role() == Role.WRITE) {
-                rejectUnknown(call.queryNames());
+                rejectUnknown(call);
             }
             if (isDrop) {
                 rejectBody(call.body());
@@ -77,9 +76,9 @@ final class RestCall {
     }
 
     /** An unknown parameter may be meant to restrict the write, like {@code if_version} or {@code filter}. */
-    private static void rejectUnknown(Set<String> names) {
-        for (String name : names) {
-            if (!PARAMETERS.contains(name)) {
+    private static void rejectUnknown(Call call) {
+        for (String name : call.queryNames()) {
+            if (!PARAMETERS.contains(name) && !"false".equals(call.query(name))) {
                 throw new ApiException(
                         400,
                         "Format error in query parameters: " + Checks.quote(name)

@@ -406,7 +406,7 @@ components:
         kind: {type: string, enum: [dense, sparse, multi]}
         dimension: {type: integer}
         metric: {type: string, enum: [cosine, dot, euclidean, manhattan]}
-        datatype: {type: string, enum: [float32, float16, uint8, turbo4]}
+        datatype: {type: string, enum: [float32, float16, uint8, turbo4, turbo8, turbo16]}
     Index:
       type: object
       properties:

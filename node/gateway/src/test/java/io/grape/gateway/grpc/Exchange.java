@@ -26,7 +26,7 @@ record Exchange(Rpc rpc, Message request, String expected) {
         String[] sides = line.split("=>", -1);
         String[] call = sides[0].split(" ", 2);
         Rpc rpc = TextClient.rpc(call[0]);
-        Message request = TextClient.parse(rpc.request(), call[1]);
+        Message request = TextClient.parse(rpc, call[1]);
         FieldDescriptor name = request.getDescriptorForType().findFieldByName("collection_name");
         if (name != null && request.getField(name).equals("")) {
             request = request.toBuilder().setField(name, collection).build();

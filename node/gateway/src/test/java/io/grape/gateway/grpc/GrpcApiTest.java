@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.grape.client.admin.Rebalance;
@@ -25,6 +26,8 @@ import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GrpcApiTest {
     @Test
@@ -54,6 +57,32 @@ class GrpcApiTest {
                 assertThat(status.getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
                 assertThat(status.getDescription()).contains(rpc.name() + "; ");
             });
+        }
+    }
+
+    /** Each request names a collection that does not exist, so NOT_FOUND shows that it was accepted. Field 99 is unknown. */
+    @ParameterizedTest
+    @CsvSource({
+        "Points/Query,            980601,                 NOT_FOUND",
+        "Points/Query,            32059a06020801,         NOT_FOUND", // a message in params
+        "Snapshots/Create,        980601,                 NOT_FOUND",
+        "Points/Upsert,           980600,                 NOT_FOUND",
+        "Points/Upsert,           980601,                 INVALID_ARGUMENT",
+        "Points/Upsert,           9a0600,                 INVALID_ARGUMENT",
+        "Collections/Delete,      980601,                 INVALID_ARGUMENT",
+        "Points/Count,            1203980600,             INVALID_ARGUMENT", // in a filter
+        "Points/Count,            120512039a0600,         INVALID_ARGUMENT", // as a condition
+        "Points/Query,            1a039a0600,             INVALID_ARGUMENT", // as a kind of query
+        "Collections/Update,      4a03980600,             INVALID_ARGUMENT", // in strict mode
+        "Points/CreateFieldIndex, 1a01612a051a03980600,   INVALID_ARGUMENT" // in a keyword index
+    })
+    void unknownFieldIsIgnoredOnlyWhereItCannotRestrictAnything(String method, String hex, Status.Code expected) {
+        byte[] request = HexFormat.of().parseHex("0a046e6f6e65" + hex);
+        try (TextClient client = new TextClient(TestCluster.shared().gateway(0))) {
+            Status status = client.status(TextClient.rpc(method), request);
+
+            assertThat(status.getCode()).as(status.getDescription()).isEqualTo(expected);
+            assertThat(status.getDescription()).containsPattern("doesn't exist|unknown field 99|Query is incomplete");
         }
     }
 
@@ -106,7 +135,7 @@ class GrpcApiTest {
         }
     }
 
-    private static void check(TextClient client, Exchange exchange) {
+    private static void check(TextClient client, Exchange exchange) throws IOException {
         byte[] request = exchange.request().toByteArray();
         String expected = exchange.expected();
         if (expected.matches("[A-Z_]+ .*")) {
@@ -114,7 +143,9 @@ class GrpcApiTest {
             assertThat(status.getCode() + " " + status.getDescription()).contains(expected.split(" ", 2));
             return;
         }
-        Message response = client.call(exchange.rpc(), request);
+        Message response = DynamicMessage.parseFrom(
+                exchange.rpc().method().getOutputType(),
+                client.call(exchange.rpc(), request).toByteString());
         if (expected.startsWith("ids")) {
             assertThat(Pattern.compile("num:( \\d+)")
                             .matcher(response.toString())
@@ -126,7 +157,7 @@ class GrpcApiTest {
             assertThat(TextFormat.shortDebugString(response))
                     .contains(expected.substring(4).split(" +& "));
         } else if (!expected.isEmpty()) {
-            assertThat(stable(response)).isEqualTo(stable(TextClient.parse(response, expected)));
+            assertThat(stable(response)).isEqualTo(stable(TextClient.parse(response.getDescriptorForType(), expected)));
         }
     }
 

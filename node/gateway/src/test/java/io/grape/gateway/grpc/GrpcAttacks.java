@@ -95,8 +95,7 @@ public final class GrpcAttacks {
         List<String> replies = new ArrayList<>();
         requests.forEach(text -> {
             try {
-                replies.add("OK "
-                        + client.call(rpc, TextClient.parse(rpc.request(), text).toByteArray()));
+                replies.add("OK " + client.call(rpc, TextClient.parse(rpc, text).toByteArray()));
             } catch (StatusRuntimeException denial) {
                 replies.add(denial.getMessage());
             } catch (UncheckedIOException _) {

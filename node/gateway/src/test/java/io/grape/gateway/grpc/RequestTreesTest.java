@@ -49,7 +49,8 @@ class RequestTreesTest {
         byte[] request = Points.Vectors.newBuilder().setVector(vector).build().toByteArray();
 
         // A row is an array, and a node with a list view of it.
-        assertThat(RequestScanner.heapBytes(request, Points.Vectors.getDescriptor(), true))
+        assertThat(RequestScanner.heapBytes(
+                        request, QdrantSchema.served(Points.Vectors.getDescriptor()), true, UnknownFields.REJECTED))
                 .isGreaterThan(100L * rows);
     }
 
@@ -73,7 +74,7 @@ class RequestTreesTest {
         Descriptor type = prototype.getDescriptorForType();
         Optional<JsonNode> expected;
         try {
-            RequestScanner.heapBytes(bytes, type, false);
+            RequestScanner.heapBytes(bytes, type, false, UnknownFields.IGNORED);
             expected = tryParse(prototype.getParserForType().parseFrom(bytes).toByteArray(), type);
         } catch (IOException | ModelException rejected) {
             expected = Optional.empty();
@@ -92,6 +93,6 @@ class RequestTreesTest {
     }
 
     private static JsonNode parse(byte[] bytes, Descriptor type) {
-        return RequestTrees.parse(bytes, type, false, _ -> {});
+        return RequestTrees.parse(bytes, type, false, UnknownFields.IGNORED, _ -> {});
     }
 }

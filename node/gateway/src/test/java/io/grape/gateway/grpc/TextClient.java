@@ -1,5 +1,7 @@
 package io.grape.gateway.grpc;
 
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.grape.gateway.Gateway;
@@ -52,9 +54,13 @@ final class TextClient implements AutoCloseable {
                 .orElseThrow();
     }
 
-    static Message parse(Message prototype, String text) {
+    static Message parse(Rpc rpc, String text) {
+        return parse(rpc.method().getInputType(), text);
+    }
+
+    static Message parse(Descriptor type, String text) {
         try {
-            Message.Builder builder = prototype.newBuilderForType();
+            Message.Builder builder = DynamicMessage.newBuilder(QdrantSchema.served(type));
             TextFormat.merge(text, builder);
             return builder.build();
         } catch (IOException ex) {
@@ -88,7 +94,7 @@ final class TextClient implements AutoCloseable {
     }
 
     Message call(String method, String request) {
-        return call(rpc(method), parse(rpc(method).request(), request).toByteArray());
+        return call(rpc(method), parse(rpc(method), request).toByteArray());
     }
 
     Message call(Rpc rpc, byte[] request) {
@@ -97,7 +103,7 @@ final class TextClient implements AutoCloseable {
     }
 
     Status status(String method, String request) {
-        return status(rpc(method), parse(rpc(method).request(), request).toByteArray());
+        return status(rpc(method), parse(rpc(method), request).toByteArray());
     }
 
     Status status(Rpc rpc, byte[] request) {

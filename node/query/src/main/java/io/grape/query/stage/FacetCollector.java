@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * one page of the smallest values, which the coordinator adds to those of the other groups.
  */
 final class FacetCollector {
-    static final int MAX_LIMIT = 100_000;
 
     private static final int ENTRY_BYTES = 64;
 

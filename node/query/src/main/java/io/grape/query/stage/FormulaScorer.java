@@ -12,15 +12,20 @@ import io.grape.model.json.QueryCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.query.Expression;
 import io.grape.model.query.Query;
+import io.grape.model.schema.IndexType;
+import io.grape.model.schema.PayloadIndex;
 import io.grape.query.filter.CompiledFilter;
 import io.grape.query.filter.SortedArrays;
+import io.grape.query.filter.ValueKeys;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
+import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntToDoubleFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -57,14 +62,19 @@ final class FormulaScorer implements IntToDoubleFunction {
         double value = switch (term) {
             case Expression.Constant constant -> constant.value();
             case Expression.Score score -> score(score);
-            case Expression.Value(PayloadPath path) -> number(path, valueAt(path));
+            case Expression.Value(PayloadPath path) ->
+                number(path, valueAt(path, JsonNode::isNumber, IndexType.INTEGER, IndexType.FLOAT));
             case Expression.DatetimeValue(PayloadPath path) -> epochSeconds(path);
-            case Expression.GeoDistance(GeoPoint origin, PayloadPath path) ->
-                origin.distanceMeters(require(GeoPoint.from(valueAt(path)), path, "one location"));
+            case Expression.GeoDistance(GeoPoint origin, PayloadPath path) -> closestMeters(origin, path);
             case Expression.Condition(Filter filter) -> matches(filter) ? 1 : 0;
             case Expression.Sum sum ->
                 sum.terms().stream().mapToDouble(this::evaluate).sum();
             case Expression.Product product -> product(product);
+            case Expression.Extremum extremum ->
+                extremum.terms().stream()
+                        .mapToDouble(this::evaluate)
+                        .reduce(extremum.isMax() ? Math::max : Math::min)
+                        .orElseThrow();
             case Expression.Unary unary -> apply(unary.operator(), evaluate(unary.operand()));
             case Expression.Power power -> StrictMath.pow(evaluate(power.base()), evaluate(power.exponent()));
             case Expression.Divide divide -> quotient(divide);
@@ -123,6 +133,8 @@ final class FormulaScorer implements IntToDoubleFunction {
             case EXP -> StrictMath.exp(x);
             case LN -> StrictMath.log(x);
             case LOG10 -> StrictMath.log10(x);
+            // This form does not overflow, and is NaN below 1.
+            case ACOSH -> 2 * StrictMath.log(StrictMath.sqrt((x + 1) / 2) + StrictMath.sqrt((x - 1) / 2));
         };
     }
 
@@ -141,7 +153,7 @@ final class FormulaScorer implements IntToDoubleFunction {
     }
 
     private double epochSeconds(PayloadPath path) {
-        JsonNode value = valueAt(path);
+        JsonNode value = valueAt(path, date -> ValueKeys.micros(date) != null, IndexType.DATETIME);
         return Datetimes.toMicros(require(
                         value.isString() ? Datetimes.tryParse(value.stringValue()) : null, path, "one datetime"))
                 / 1e6;
@@ -156,19 +168,36 @@ final class FormulaScorer implements IntToDoubleFunction {
         return payload;
     }
 
-    private JsonNode valueAt(PayloadPath path) {
+    private double closestMeters(GeoPoint origin, PayloadPath path) {
+        return valuesAt(path, value -> GeoPoint.from(value) != null, IndexType.GEO).stream()
+                .mapToDouble(value -> origin.distanceMeters(require(GeoPoint.from(value), path, "a location")))
+                .min()
+                .orElseThrow();
+    }
+
+    private JsonNode valueAt(PayloadPath path, Predicate<JsonNode> isValid, IndexType... types) {
+        List<JsonNode> values = valuesAt(path, isValid, types);
+        return require(values.size() == 1 ? values.getFirst() : null, path, "a single value");
+    }
+
+    /** Returns the values or else the default. If the field has an index of one of the types, invalid values count as absent. */
+    private List<JsonNode> valuesAt(PayloadPath path, Predicate<JsonNode> isValid, IndexType... types) {
+        PayloadIndex index = context.schema().indexes().get(path);
+        boolean isIndexed = index != null && Arrays.asList(types).contains(index.type());
         List<JsonNode> values = HitReader.elementsAt(path, payload())
-                .filter(value -> !value.isNull())
+                .filter(value -> isIndexed ? isValid.test(value) : !value.isNull())
                 .toList();
         if (!values.isEmpty()) {
-            return require(values.size() == 1 ? values.getFirst() : null, path, "a single value");
+            return values;
         }
         JsonNode fallback = formula.defaults().get(path.toString());
         if (fallback == null) {
             throw ModelException.badRequest("point " + context.describe(row) + " has no value for formula variable "
                     + Checks.quote(path.toString()) + "; add one to the formula's defaults");
         }
-        return fallback;
+        return fallback.isArray() && !fallback.isEmpty()
+                ? fallback.valueStream().toList()
+                : List.of(fallback);
     }
 
     private <T> T require(@Nullable T value, Object variable, String expected) {

@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Includes or excludes paths of a payload. The objects and arrays that lead to an included path are kept. */
+/** Includes or excludes paths of a payload. A value on the way to an included path is kept, even a scalar. */
 final class PayloadProjection {
     private static final int STEP_COST = 16;
 
@@ -60,7 +60,7 @@ final class PayloadProjection {
         if (matching.stream().anyMatch(path -> path.steps().size() == depth + 1)) {
             return includes;
         }
-        if (matching.isEmpty() || !child.isContainer()) {
+        if (matching.isEmpty()) {
             return !includes;
         }
         prune(child, matching, depth + 1);

@@ -1,5 +1,6 @@
 package io.grape.query.stage;
 
+import io.grape.codecs.MessageLimits;
 import io.grape.model.ModelException;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
@@ -171,8 +172,9 @@ final class RowRanker {
     }
 
     private SearchParameters searchParameters(VectorQuery vectors, int limit) {
+        // A row that one batch of a long ranking missed would appear out of order in the next.
         return new SearchParameters()
-                .exact(request.exact() || !stage.prefetched().isEmpty())
+                .exact(request.exact() || !stage.prefetched().isEmpty() || request.limit() > MessageLimits.MAX_K)
                 .ef(request.ef() != 0 ? request.ef() : defaultEf(vectors.efFactor(), limit))
                 .share(context.share())
                 .filter(selection.searchFilter())

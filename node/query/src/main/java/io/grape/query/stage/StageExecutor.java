@@ -3,7 +3,6 @@ package io.grape.query.stage;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.model.Checks;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
 import io.grape.model.query.FacetRequest;
@@ -15,6 +14,7 @@ import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StageResult;
 import io.grape.query.filter.KeyedRows;
+import io.grape.query.index.RowSelection;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.RowPosition;
@@ -22,6 +22,8 @@ import io.grape.vectors.query.StoreView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
 
 /** Executes the stages of one request, and limits the total size of their results. Not thread-safe. */
 public final class StageExecutor {
@@ -32,6 +34,9 @@ public final class StageExecutor {
     private static final int SOLE_PAGE_BYTES = 16 << 20;
 
     private static final int PAGE_KEYS = 4096;
+
+    /** The estimated heap of a row while it is being ranked. */
+    private static final long ENTRY_BYTES = 64;
 
     private final StageContext allKeys;
     private final Row scratch = new Row();
@@ -137,7 +142,6 @@ public final class StageExecutor {
 
     private StageResult points(StageContext context, Stage.Points stage) {
         QueryRequest request = stage.request();
-        boolean isPaged = request.query() instanceof Query.IdOrder;
         HitReader reader = new HitReader(context, stage);
         VectorQuery vectors = VectorQuery.of(context, request);
         if (vectors != null && vectors.needsStatistics()) {
@@ -150,24 +154,24 @@ public final class StageExecutor {
         if (stage.grouping() != null) {
             return grouped(new GroupRanker(context, stage, vectors, reader, this::reserve), reader);
         }
-        RowRanker ranker = new RowRanker(context, stage, context.searcher().select(request.filter()));
+        return request.query() instanceof Query.IdOrder
+                ? page(context, stage, reader)
+                : ranked(context, stage, vectors, reader);
+    }
+
+    private StageResult page(StageContext context, Stage.Points stage, HitReader reader) {
+        RowRanker ranker = new RowRanker(
+                context, stage, context.searcher().select(stage.request().filter()));
         int solePagePoints = stage.isListing() ? MessageLimits.MAX_LISTED_POINTS : MessageLimits.MAX_PAGE_POINTS;
         int solePageBytes = stage.isListing() ? Math.max(SOLE_PAGE_BYTES, maxBytes / 4 * 3) : SOLE_PAGE_BYTES;
-        int pagePoints = context.ownsAllShards() ? solePagePoints : maxK;
+        int pagePoints = context.ownsAllShards() ? solePagePoints : Math.min(maxK, MessageLimits.MAX_K);
         List<RowRanker.Entry> entries =
-                ranker.rank(vectors, Math.min(request.limit(), isPaged ? pagePoints + 1 : maxK));
-        // Callers pass a huge limit to mean all matches, which is an error only if some would be left out.
-        if (!isPaged && request.limit() > maxK && entries.size() == maxK) {
-            throw new GrapeException(
-                    ErrorCode.INVALID_K,
-                    "limit plus offset is " + request.limit() + ", but the maximum is " + maxK
-                            + " (limits.max-k); request fewer hits, or scroll in id order");
-        }
+                ranker.rank(null, Math.min(stage.request().limit(), pagePoints + 1));
         List<StageHit> hits = new ArrayList<>();
         long pageEnd = bytes + (context.ownsAllShards() ? solePageBytes : PAGE_BYTES);
         IdPosition next = null;
         for (RowRanker.Entry entry : entries) {
-            if (isPaged && (hits.size() == pagePoints || bytes >= pageEnd)) {
+            if (hits.size() == pagePoints || bytes >= pageEnd) {
                 next = context.positionOf(entry.row(), scratch);
                 break;
             }
@@ -177,19 +181,60 @@ public final class StageExecutor {
         return new StageResult.Points(hits, ranker.metric(), next, ranker.plan());
     }
 
-    private StageResult grouped(GroupRanker ranker, HitReader reader) {
+    /** Ranks in batches, each among the rows that remain, so that only the returned hits take memory. */
+    private StageResult ranked(
+            StageContext context, Stage.Points stage, @Nullable VectorQuery vectors, HitReader reader) {
+        QueryRequest request = stage.request();
+        int limit = Math.min(request.limit(), maxK);
+        int offset = context.ownsAllShards() ? request.offset() : 0;
+        RowSelection remaining = context.searcher().select(request.filter());
         List<StageHit> hits = new ArrayList<>();
-        List<RowRanker.Entry> entries = ranker.rank();
-        while (hits.size() < entries.size()) {
-            hits.add(reader.read(entries, hits.size()));
+        for (int count = 0; ; ) {
+            RowRanker ranker = new RowRanker(context, stage, remaining);
+            int wanted = batchSize(context, request.query(), limit - count);
+            List<RowRanker.Entry> batch = ranker.rank(vectors, wanted);
+            read(batch.subList(Math.clamp((long) offset - count, 0, batch.size()), batch.size()), reader, hits);
+            count += batch.size();
+            // Callers pass a huge limit to mean all matches, which is an error only if some would be left out.
+            if (count == maxK && request.limit() > maxK) {
+                throw new GrapeException(
+                        ErrorCode.INVALID_K,
+                        "limit plus offset is " + request.limit() + ", but the maximum is " + maxK
+                                + " (limits.max-k); request fewer hits, or scroll in id order");
+            }
+            if (batch.size() < wanted || count == limit) {
+                return new StageResult.Points(hits, ranker.metric(), null, ranker.plan(), Math.min(offset, count));
+            }
+            RoaringBitmap rows = remaining.candidates().clone();
+            batch.forEach(entry -> rows.remove(entry.row()));
+            remaining = context.searcher().restrict(remaining, rows);
+        }
+    }
+
+    /** An order lists a row once per value, and a sample's priorities depend on the rows, so each takes one batch. */
+    private int batchSize(StageContext context, Query query, int wanted) {
+        if (wanted <= MessageLimits.MAX_K || !(query instanceof Query.OrderBy || query instanceof Query.Sample)) {
+            return Math.min(wanted, MessageLimits.MAX_K);
+        }
+        reserve(ENTRY_BYTES * Math.min(wanted, context.searcher().visible().count()));
+        return wanted;
+    }
+
+    private void read(List<RowRanker.Entry> entries, HitReader reader, List<StageHit> hits) {
+        for (int i = 0; i < entries.size(); i++) {
+            hits.add(reader.read(entries, i));
             addBytes(hits.getLast().sizeBytes());
         }
+    }
+
+    private StageResult grouped(GroupRanker ranker, HitReader reader) {
+        List<StageHit> hits = new ArrayList<>();
+        read(ranker.rank(), reader, hits);
         return new StageResult.Points(hits, ranker.metric(), null, ranker.plan());
     }
 
     private StageResult facet(StageContext context, Stage.Facet stage) {
         FacetRequest request = stage.request();
-        Checks.range("facet limit", request.limit(), 1, FacetCollector.MAX_LIMIT);
         context.requireIndex(
                 "a facet", request.key(), IndexType.KEYWORD, IndexType.INTEGER, IndexType.UUID, IndexType.BOOL);
         FacetCollector collector = new FacetCollector(stage, context.ownsAllShards(), PAGE_BYTES, this::addBytes);

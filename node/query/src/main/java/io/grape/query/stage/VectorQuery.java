@@ -20,8 +20,10 @@ import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.RowScorer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The inputs of a query by vectors, prepared for comparison with one named vector. */
@@ -37,6 +39,7 @@ final class VectorQuery {
     private final VectorSpec spec;
     private final Column column;
     private final @Nullable Filter idfCorpus;
+    private final int maxSparseDims;
     private final @Nullable FeedbackScore feedback;
     private final Row stored = new Row();
 
@@ -49,6 +52,7 @@ final class VectorQuery {
         this.spec = vector.spec();
         this.column = context.columnOf(vector);
         this.idfCorpus = request.idfCorpus();
+        this.maxSparseDims = request.maxSparseDims();
         if (idfCorpus != null && !spec.idf()) {
             throw ModelException.badRequest("params.idf needs a sparse vector with the idf modifier, but vector "
                     + Checks.quote(vector.name()) + " is not one; remove the parameter or search another vector");
@@ -125,9 +129,29 @@ final class VectorQuery {
     @Nullable
     Vector target() {
         if (query instanceof Query.Recommend recommend && recommend.strategy() == Query.Strategy.AVERAGE_VECTOR) {
-            return Examples.average(inputs, recommend.positive().size());
+            return truncate(Examples.average(inputs, recommend.positive().size()));
         }
-        return query instanceof Query.Nearest ? inputs.getFirst() : null;
+        return query instanceof Query.Nearest ? truncate(inputs.getFirst()) : null;
+    }
+
+    private Vector truncate(Vector vector) {
+        if (maxSparseDims == 0
+                || !(vector instanceof Vector.Sparse(int[] indices, float[] weights))
+                || indices.length <= maxSparseDims) {
+            return vector;
+        }
+        int[] kept = IntStream.range(0, indices.length)
+                .boxed()
+                .sorted(Comparator.comparingDouble(i -> -Math.abs(weights[i])))
+                .limit(maxSparseDims)
+                .mapToInt(Integer::intValue)
+                .sorted()
+                .toArray();
+        float[] keptWeights = new float[kept.length];
+        for (int i = 0; i < kept.length; i++) {
+            keptWeights[i] = weights[kept[i]];
+        }
+        return Vector.sparse(Arrays.stream(kept).map(i -> indices[i]).toArray(), keptWeights);
     }
 
     /** Returns the score of a row against all inputs, or NaN if it lacks the vector. */

@@ -78,6 +78,13 @@ final class NaiveCollection {
                 }
                 case Update.Upsert upsert ->
                     forOwn(upsert.points(), given -> {
+                        boolean isConditional = upsert.mode() == Update.Mode.INSERT_ONLY
+                                || !upsert.condition().isAll();
+                        int later =
+                                upsert.points().stream().map(Point::id).toList().lastIndexOf(given.id());
+                        if (isConditional && upsert.points().get(later) != given) {
+                            return;
+                        }
                         if (point == null
                                 ? upsert.mode() != Update.Mode.UPDATE_ONLY
                                 : upsert.mode() != Update.Mode.INSERT_ONLY && matches(point, upsert.condition())) {

@@ -41,7 +41,7 @@ final class NaiveVectors {
         return rows(vector).stream()
                 .map(row -> switch (spec.datatype()) {
                     case FLOAT32 -> normalize(spec, row);
-                    case FLOAT16, TURBO4 ->
+                    case FLOAT16, TURBO4, TURBO8, TURBO16 ->
                         map(normalize(spec, row), value -> Float.float16ToFloat(Float.floatToFloat16((float) value)));
                     case UINT8 -> map(row, value -> Math.clamp((long) value, 0, 255));
                 })

@@ -85,7 +85,7 @@ public final class CatalogEditor {
 
     /** Creates a collection. Unless {@code mustBeNew}, a matching existing one is accepted. */
     public void create(String name, CollectionSchema schema, boolean mustBeNew) {
-        SchemaInvariants.check(schema);
+        checkVectorCount(SchemaInvariants.check(schema));
         CollectionDescriptor existing = base.byName(name);
         if (existing != null && existing.name().equals(name) && !mustBeNew) {
             if (satisfies(existing.schema(), schema)) {
@@ -205,9 +205,16 @@ public final class CatalogEditor {
         CollectionSchema schema = old.schema();
         for (SchemaChange change : changes) {
             schema = change.applyTo(schema);
+            checkVectorCount(schema);
         }
         if (!schema.equals(old.schema())) {
             put(old.schema(schema.version(schema.version() + 1)));
+        }
+    }
+
+    private void checkVectorCount(CollectionSchema schema) {
+        if (featureVersion < FeatureVersion.V5) {
+            Checks.range("number of named vectors", schema.columns().size(), 0, CollectionSchema.BASELINE_MAX_VECTORS);
         }
     }
 

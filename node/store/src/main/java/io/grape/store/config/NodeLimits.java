@@ -23,10 +23,9 @@ public record NodeLimits(
 
         @Setting(
                 key = "limits.max-k",
-                defaultValue = "" + MessageLimits.MAX_K,
-                min = 1,
-                max = MessageLimits.MAX_K,
-                description = "Maximum results per search")
+                defaultValue = "0",
+                min = 0,
+                description = "Maximum limit plus offset of a search; 0 leaves only the memory for results as a bound")
         int maxK,
 
         int maxPayloadLength,
@@ -106,6 +105,11 @@ public record NodeLimits(
         requireAtLeast("maxMessageLength", maxMessageLength, 32 * 1024);
         requireAtLeast("maxPayloadLength", maxPayloadLength, 0);
         requireAtLeast("inFlightBytes", inFlightBytes, 32 * 1024);
+    }
+
+    /** Returns {@link #maxK}, or the largest integer if there is no such limit. */
+    public int effectiveMaxK() {
+        return maxK == 0 ? Integer.MAX_VALUE : maxK;
     }
 
     /** Returns the defaults. */

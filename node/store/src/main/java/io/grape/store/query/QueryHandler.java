@@ -86,7 +86,7 @@ final class QueryHandler implements ReadHandler {
                             meter,
                             ownsAllShards,
                             read.ownership().share(schema)),
-                    context.limits().maxK(),
+                    context.limits().effectiveMaxK(),
                     context.maxReplyLength(),
                     reservation::growTo);
             List<StageResult> results = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.grape.store.query;
 
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.SearchDecoder;
@@ -115,7 +116,7 @@ final class SearchHandler implements ReadHandler {
 
     @HotPath
     private ErrorCode readOptions(RequestView request) {
-        int maxK = context.limits().maxK();
+        int maxK = Math.min(context.limits().effectiveMaxK(), MessageLimits.MAX_K);
         if (search.k() < 1 || search.k() > maxK) {
             return Rejections.invalidK(request, search.k(), maxK);
         }

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies a collection's strict mode to reads, and throws {@link GrapeException} to reject one. Stateless. */
 final class StrictReads {
+    private static final Filter NO_FILTER = Filter.all();
+
     private StrictReads() {}
 
     static void admitStages(RequestView request, Collection collection, ReadMeter meter, List<Stage> stages) {
@@ -47,9 +49,7 @@ final class StrictReads {
             limits.rules().mode().check(StrictMode.Limit.MAX_QUERY_LIMIT, "k", search.k());
         }
         limits.rules().checkSearch(search.ef(), search.exact() == BooleanType.TRUE);
-        if (filter != null) {
-            limits.rules().checkIndexed(filter);
-        }
+        limits.rules().checkSearchFilter(filter == null ? NO_FILTER : filter);
         admit(request, collection, meter, filter == null ? 1 : ReadCost.of(filter));
     }
 

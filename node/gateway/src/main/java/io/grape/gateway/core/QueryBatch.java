@@ -1,0 +1,80 @@
+package io.grape.gateway.core;
+
+import io.grape.client.CollectionClient;
+import io.grape.client.collection.QueryOutcome;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.ModelException;
+import io.grape.model.PointId;
+import io.grape.model.json.Input;
+import io.grape.model.json.PointCodec;
+import io.grape.model.json.Trees;
+import io.grape.model.query.QueryRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** A decoded batch of queries, which fail together or, with {@code on_error}, one by one. Immutable. */
+public final class QueryBatch {
+    private final List<QueryRequest> requests = new ArrayList<>();
+    private final Map<Integer, QueryOutcome> undecoded = new TreeMap<>();
+    private final boolean failsEach;
+
+    /** Decodes a body; throws {@link ModelException} for a fault that fails the batch. */
+    public QueryBatch(JsonNode body, Function<JsonNode, QueryRequest> decoder) {
+        if (body.hasNonNull("shard_key")) {
+            // Ignoring it would return the points of other tenants.
+            throw ModelException.badRequest("a batch has no shard_key of its own; put it in each search");
+        }
+        Input mode = Input.of(body).get("on_error");
+        failsEach = mode.is("fail_query");
+        mode.require(failsEach || mode.is("fail_batch") || !mode.isPresent(), "fail_batch or fail_query");
+        for (JsonNode search : Input.of(body).get("searches").list(Input::node)) {
+            try {
+                requests.add(decoder.apply(search));
+            } catch (ModelException invalid) {
+                if (!failsEach) {
+                    throw invalid;
+                }
+                undecoded.put(requests.size() + undecoded.size(), QueryOutcome.failed(invalid));
+            }
+        }
+    }
+
+    /** Estimates the heap for the results. */
+    public long resultBytes(CollectionClient collection) {
+        return requests.stream()
+                .mapToLong(query ->
+                        Operations.resultBytes(collection, query.limit(), query.withPayload(), query.withVectors()))
+                .sum();
+    }
+
+    /** Runs the queries, and encodes each outcome. A query that could not be decoded has no request. */
+    public <T> List<T> run(CollectionClient collection, BiFunction<@Nullable QueryRequest, QueryOutcome, T> encoder) {
+        List<QueryOutcome> outcomes = failsEach
+                ? collection.queryEach(requests)
+                : collection.queryBatch(requests).stream()
+                        .map(result -> new QueryOutcome(result.hits(), null))
+                        .toList();
+        List<T> encoded = new ArrayList<>();
+        outcomes.forEach(outcome -> encoded.add(encoder.apply(requests.get(encoded.size()), outcome)));
+        undecoded.forEach((position, outcome) -> encoded.add(position, encoder.apply(null, outcome)));
+        return encoded;
+    }
+
+    /** Returns the REST form of the error of one query. */
+    public static ObjectNode encodeError(GrapeException error) {
+        ApiException failure = ApiException.of(error);
+        ObjectNode tree = Trees.object().put("message", failure.getMessage());
+        String id = error.code() == ErrorCode.UNKNOWN_POINT ? error.details().subject() : "";
+        return id.isEmpty()
+                ? tree.put("code", failure.status() == 404 ? "not_found" : "bad_request")
+                : tree.put("code", "point_not_found").set("point_id", PointCodec.encodeId(PointId.parse(id)));
+    }
+}

@@ -1,0 +1,20 @@
+package io.grape.gateway.grpc;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import java.util.Set;
+
+/** What happens to a field from a later version of the API, within a message and its parts; see ADR 32. */
+public enum UnknownFields {
+    IGNORED,
+    /** Zero is how protobuf encodes false, and the first constant of an enum. */
+    IGNORED_IF_ZERO,
+    REJECTED;
+
+    private static final Set<String> RESTRICTIONS =
+            Set.of("Filter", "Condition", "PayloadIndexParams", "StrictModeConfig", "WithPayloadSelector");
+
+    /** Returns the rule for a part of a message that has this one. */
+    UnknownFields within(Descriptor part) {
+        return RESTRICTIONS.contains(part.getName()) ? REJECTED : this;
+    }
+}
