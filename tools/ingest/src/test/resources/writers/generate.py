@@ -1,7 +1,8 @@
-"""Writes the fixtures of ForeignFilesTest into the current directory. Needs pandas, pyarrow and h5py."""
+"""Writes the fixtures of ForeignFilesTest into the current directory. Needs pandas, pyarrow, h5py and faiss-cpu."""
 import datetime
 import decimal
 
+import faiss
 import h5py
 import numpy as np
 import pandas as pd
@@ -58,3 +59,20 @@ pq.write_table(pa.table({
 
 pq.write_table(pa.table({"id": range(60), "emb": [[i + 0.5] * (1 + i % 5) for i in range(60)]}), "pages.parquet",
                data_page_size=64, write_batch_size=16, dictionary_pagesize_limit=128, write_statistics=False)
+
+
+def faiss_index(name, description, metric):
+    index = faiss.index_factory(3, description, metric)
+    if description.startswith("IDMap"):
+        index.add_with_ids(vectors, np.array([7, 2**40]))
+    else:
+        index.add(vectors)
+    faiss.write_index(index, name)
+
+
+faiss_index("l2.faiss", "Flat", faiss.METRIC_L2)
+faiss_index("inner-product.index", "Flat", faiss.METRIC_INNER_PRODUCT)
+faiss_index("id-map.faiss", "IDMap,Flat", faiss.METRIC_L2)
+faiss_index("id-map2-l1.faiss", "IDMap2,Flat", faiss.METRIC_L1)
+faiss_index("hnsw.index", "HNSW4", faiss.METRIC_L2)
+faiss_index("id-map-sq.faiss", "IDMap,SQfp16", faiss.METRIC_L2)

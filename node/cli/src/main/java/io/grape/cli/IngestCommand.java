@@ -43,7 +43,7 @@ import tools.jackson.core.JsonGenerator;
         mixinStandardHelpOptions = true,
         description = {
             "Imports vectors from a file into a collection.",
-            "Reads Parquet, CSV, TSV, JSON, JSONL, npy, npz, HDF5, fvecs, fbin, GloVe and related formats.",
+            "Reads Parquet, CSV, TSV, JSON, JSONL, npy, npz, HDF5, FAISS, fvecs, fbin, GloVe and related formats.",
             "The id and the vectors are inferred, and all other columns become the payload.",
             "If an import is interrupted, run the same command again to resume it "
                     + "without losing or duplicating rows."

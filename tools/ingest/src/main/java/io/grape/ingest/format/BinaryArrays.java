@@ -174,7 +174,7 @@ final class BinaryArrays {
         return new BinaryCursor(file, in, type, shape, (int) rowBytes);
     }
 
-    private static ByteBuffer header(OpenFile file, InputStream in, int length) throws IOException {
+    static ByteBuffer header(OpenFile file, InputStream in, int length) throws IOException {
         byte[] bytes = in.readNBytes(Math.clamp(length, 0, MAX_HEADER_BYTES));
         if (bytes.length != length) {
             throw file.corrupt(

@@ -43,6 +43,8 @@ public enum InputFormat {
     GVEC,
     /** HDF5 datasets. */
     HDF5,
+    /** A flat index of FAISS. */
+    FAISS,
     /** Apache Parquet. */
     PARQUET;
 
@@ -70,6 +72,9 @@ public enum InputFormat {
                 if (prefix.startsWith(magic.getKey())) {
                     return magic.getValue();
                 }
+            }
+            if (FaissIndex.matches(prefix)) {
+                return FAISS;
             }
             InputFormat format = byExtension(path);
             format = format == null || format == GLOVE ? byContent(prefix) : format;
@@ -140,6 +145,7 @@ public enum InputFormat {
             case GLOVE -> new WordTable(file);
             case WORD2VEC -> new Word2VecTable(file);
             case GVEC -> BinaryArrays.gvec(file);
+            case FAISS -> FaissIndex.open(file);
             case PARQUET -> new ParquetTable(file, options);
         };
     }

@@ -108,7 +108,11 @@ record SourceFile(
                                 || (hasExportedKeys && format == InputFormat.PARQUET),
                         hasExportedKeys && declared != null ? ExportFile.emptyKeys(declared) : List.of(),
                         columns.vectorColumns().isEmpty() ? schema : null,
-                        format == InputFormat.HDF5 ? Hdf5Cursor.metric(path) : Metric.COSINE,
+                        switch (format) {
+                            case HDF5 -> Hdf5Cursor.metric(path);
+                            case FAISS -> FaissIndex.metric(file);
+                            default -> Metric.COSINE;
+                        },
                         table.unread());
             } catch (MappingException ambiguous) {
                 throw file.needsOption(String.valueOf(ambiguous.getMessage()));

@@ -1,6 +1,7 @@
 package io.grape.ingest.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.hardwood.InputFile;
@@ -13,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads files written by pandas, Arrow, NumPy and h5py; see writers/generate.py. */
@@ -61,6 +63,27 @@ class ForeignFilesTest {
                 "price":-1.25,"key":"00010203-0405-0607-0809-0a0b0c0d0e0f","doc":{"a":1},"s":null}""");
         assertThat(rows.get(1).payload()).endsWith("{\"l\":[null,[],[\"a\",null]],\"t\":null}}");
         assertThat(rows.get(2).payload()).endsWith("{\"l\":null,\"t\":{\"n\":1}}}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "l2.faiss, EUCLIDEAN, 0, 1",
+        "inner-product.index, DOT, 0, 1",
+        "id-map.faiss, EUCLIDEAN, 7, 1099511627776",
+        "id-map2-l1.faiss, MANHATTAN, 7, 1099511627776"
+    })
+    void flatFaissIndexKeepsItsIdsAndMetric(String name, Metric metric, long first, long second) throws IOException {
+        assertThat(read(name))
+                .extracting(Rows.Row::id, Rows.Row::vector)
+                .containsExactly(tuple(first, Rows.floats(0.5f, 1.5f, -2)), tuple(second, Rows.floats(3.25f, 4, 5.5f)));
+        Inputs inputs = Inputs.inspect(List.of(Path.of("src/test/resources/writers", name)), ReadOptions.DEFAULTS);
+        assertThat(inputs.schema(null).column("").spec().metric()).isEqualTo(metric);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"hnsw.index, IHNf", "id-map-sq.faiss, IxSQ"})
+    void otherFaissIndexesAreRejectedByType(String name, String type) {
+        assertThatThrownBy(() -> read(name)).hasMessageContainingAll(type, "only IndexFlat");
     }
 
     @Test

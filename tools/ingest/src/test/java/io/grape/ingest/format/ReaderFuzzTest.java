@@ -78,6 +78,7 @@ class ReaderFuzzTest {
             case WORD2VEC -> "2 2\na \0\0\0?\0\0\0@\nb \0\0\0@\0\0@@\n".getBytes(StandardCharsets.UTF_8);
             case GLOVE -> "2 2\na 0.5 1\nb 2 3\n".getBytes(StandardCharsets.UTF_8);
             case GVEC -> InputFiles.gvec();
+            case FAISS -> Files.readAllBytes(Path.of("src/test/resources/writers/id-map.faiss"));
             case HDF5 -> InputFiles.hdf5();
             case PARQUET -> InputFiles.parquet("lists-snappy.parquet");
         };
