@@ -70,6 +70,7 @@
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <lucene.version>10.6.0</lucene.version>
         <icu.version>77.1</icu.version>
+        <opennlp.version>2.1.1</opennlp.version>
         <jts.version>1.20.0</jts.version>
         <jvector.version>4.0.2</jvector.version>
         <pgvector.version>0.1.6</pgvector.version>
@@ -190,6 +191,7 @@
             <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
             <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-icu</artifactId><version>${lucene.version}</version></dependency>
             <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>
+            <dependency><groupId>org.apache.opennlp</groupId><artifactId>opennlp-tools</artifactId><version>${opennlp.version}</version></dependency>
             <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId><version>${jts.version}</version></dependency>
             <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>${jetty.version}</version></dependency>
             <dependency>

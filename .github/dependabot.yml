@@ -14,6 +14,7 @@ updates:
     ignore:
       # Committed entries depend on the tokens that these produce; see "Staying compatible" in CONTRIBUTING.md.
       - dependency-name: "com.ibm.icu:*"
+      - dependency-name: "org.apache.opennlp:*"
       - dependency-name: "org.apache.lucene:*"
         update-types: ["version-update:semver-major"]
 

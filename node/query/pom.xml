@@ -25,6 +25,7 @@
         <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId></dependency>
         <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-icu</artifactId></dependency>
         <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>
+        <dependency><groupId>org.apache.opennlp</groupId><artifactId>opennlp-tools</artifactId></dependency>
         <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId></dependency>
         <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

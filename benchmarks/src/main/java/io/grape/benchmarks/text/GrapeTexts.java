@@ -5,6 +5,7 @@ import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
+import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.stage.Stage;
@@ -59,7 +60,9 @@ final class GrapeTexts implements TextEngine {
 
     @Override
     public void add(int id, String text) {
-        Vector.Sparse vector = Bm25Embedder.document(new Vector.Text(text, options));
+        Vector.Sparse vector = Bm25Embedder.document(
+                new Vector.Text(text, options),
+                Bm25Tokens.of(SCHEMA.columns().getFirst().spec()));
         store.put(row.reset(0, id, 1).putSparse(COLUMN, vector.indices(), vector.values()));
         if (id % BATCH == 0) {
             store.publish();

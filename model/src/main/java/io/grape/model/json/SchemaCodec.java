@@ -7,6 +7,7 @@ import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
 import io.grape.model.rules.SchemaRules;
 import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
@@ -46,7 +47,7 @@ public final class SchemaCodec {
             "rescoring_strategy",
             StrictMode.OPTION);
     static final List<String> VECTOR_OPTIONS =
-            List.of("hnsw_config", "quantization_config", "on_disk", "memory", "index");
+            List.of("hnsw_config", "quantization_config", "on_disk", "memory", "index", Bm25Tokens.OPTION);
     static final List<String> INDEX_OPTIONS = List.of(
             "is_tenant",
             "is_principal",

@@ -3,6 +3,7 @@ package io.grape.model.json;
 import io.grape.model.Bm25;
 import io.grape.model.TextAnalysis;
 import io.grape.model.rules.ValueRules;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -13,6 +14,19 @@ import tools.jackson.databind.node.ObjectNode;
 final class TextCodec {
     /** Qdrant accepts these languages. They have no stemmer, and stop words do not apply to pairs of characters. */
     private static final Set<String> LANGUAGES_WITHOUT_RULES = Set.of("chinese", "japanese");
+
+    /** Qdrant has stop words for these, and Grape has none. */
+    private static final Set<String> UNSUPPORTED_LANGUAGES = Set.of(
+            "azerbaijani",
+            "bangla",
+            "bengali",
+            "hebrew",
+            "hi-en",
+            "hinglish",
+            "kazakh",
+            "slovene",
+            "slovenian",
+            "tajik");
 
     private TextCodec() {}
 
@@ -26,17 +40,31 @@ final class TextCodec {
 
     static Bm25 bm25(Input in) {
         Bm25 defaults = Bm25.DEFAULT;
-        TextAnalysis base = in.get("language")
-                .or(
-                        defaults.analysis(),
-                        name -> name.is("none") || LANGUAGES_WITHOUT_RULES.contains(language(name))
-                                ? TextAnalysis.DEFAULT
-                                : ValueRules.check(TextAnalysis.language(language(name))));
+        TextAnalysis analysis = analysis(in, in.get("language").or(defaults.analysis(), TextCodec::bm25Language));
+        String name = in.get("language").or("", Input::string);
+        if (!name.equals(name.toLowerCase(Locale.ROOT))) {
+            List<String> words = new ArrayList<>(analysis.stopwords());
+            if (!in.has("stemmer")) {
+                words.add(Bm25.LEGACY_STEMMER);
+            }
+            if (!in.has("stopwords")) {
+                words.add(Bm25.LEGACY_STOPWORDS);
+            }
+            analysis = analysis.stopwords(words);
+        }
         return ValueRules.check(new Bm25(
                 in.get("k").or(defaults.k(), Input::float64),
                 in.get("b").or(defaults.b(), Input::float64),
                 in.get("avg_len").or(defaults.averageLength(), Input::float64),
-                analysis(in, base)));
+                analysis));
+    }
+
+    /** Like Qdrant, applies no rules for a name that it does not know, such as "none" or "polish". */
+    private static TextAnalysis bm25Language(Input name) {
+        String language = language(name);
+        return TextAnalysis.LANGUAGES.contains(language) || UNSUPPORTED_LANGUAGES.contains(language)
+                ? ValueRules.check(TextAnalysis.language(language))
+                : TextAnalysis.DEFAULT;
     }
 
     static ObjectNode encode(TextAnalysis analysis) {

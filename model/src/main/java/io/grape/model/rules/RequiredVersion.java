@@ -9,6 +9,7 @@ import io.grape.model.Point;
 import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
+import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
@@ -74,7 +75,7 @@ public final class RequiredVersion {
             case SchemaChange.AddVector add -> ofSpec(add.spec());
             case SchemaChange.CreateIndex create -> ofIndex(create.index());
             case SchemaChange.DropVector drop -> BASELINE;
-            case SchemaChange.ConfigureVector configure -> BASELINE;
+            case SchemaChange.ConfigureVector configure -> configure.options().has(Bm25Tokens.OPTION) ? V5 : BASELINE;
             case SchemaChange.DropIndex drop -> BASELINE;
             case SchemaChange.SetExpiry set -> BASELINE;
             case SchemaChange.SetDefaultEf set -> BASELINE;
@@ -173,7 +174,9 @@ public final class RequiredVersion {
             case FLOAT32, FLOAT16, UINT8, TURBO4 -> BASELINE;
             case TURBO8, TURBO16 -> V5;
         };
-        return max(kind, max(metric, datatype));
+        boolean choosesNewTokens =
+                spec.options().has(Bm25Tokens.OPTION) && !Bm25Tokens.LEGACY.isChosenBy(spec.options());
+        return choosesNewTokens ? V5 : max(kind, max(metric, datatype));
     }
 
     private static int ofIndex(PayloadIndex index) {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -114,6 +115,18 @@ public record CollectionSchema(
         changed.add(new VectorColumn(nextColumnId, name, spec));
         return new CollectionSchema(
                 version, changed, nextColumnId + 1, indexes, defaultEf, metadata, options, sharding, expiryField);
+    }
+
+    /** Returns whether a vector is sparse. */
+    public boolean hasSparseVectors() {
+        return columns.stream().anyMatch(column -> column.spec().kind() == VectorSpec.Kind.SPARSE);
+    }
+
+    /** Returns a copy in which the definition of each vector is replaced. */
+    public CollectionSchema mapVectors(UnaryOperator<VectorSpec> mapper) {
+        return withColumns(columns.stream()
+                .map(column -> new VectorColumn(column.id(), column.name(), mapper.apply(column.spec())))
+                .toList());
     }
 
     /** Returns a copy without the named vector, which need not exist. */

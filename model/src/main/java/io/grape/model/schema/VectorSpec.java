@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param metric distance metric; always {@code DOT} for a sparse vector
  * @param datatype storage type; always {@code FLOAT32} for a sparse vector
  * @param idf whether the weights of a sparse query are multiplied by their inverse document frequency
- * @param options Qdrant tuning options, which are stored and reported but have no effect
+ * @param options Qdrant tuning options, which are stored and reported but have no effect, and {@link Bm25Tokens#OPTION}
  */
 public record VectorSpec(Kind kind, int dimension, Metric metric, Datatype datatype, boolean idf, ObjectNode options) {
     /** The shape of a vector's values. */

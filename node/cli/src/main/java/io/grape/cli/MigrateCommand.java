@@ -21,6 +21,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -50,6 +51,9 @@ import tools.jackson.databind.node.ObjectNode;
         })
 final class MigrateCommand extends ClientCommand {
     private static final int MAX_PRINTED_DIFFERENCES = 10;
+
+    /** By collection, the sparse vectors that text queries may not find. */
+    private final Map<String, List<String>> unverified = new HashMap<>();
 
     @Parameters(
             paramLabel = "SOURCE",
@@ -135,7 +139,7 @@ final class MigrateCommand extends ClientCommand {
         if (output.isJson()) {
             List<String> notCopied =
                     Stream.concat(skipped.stream(), omitted.keySet().stream()).toList();
-            out().println(Trees.toJson(Trees.object("collections", Trees.array(results, MigrateCommand::toJson))
+            out().println(Trees.toJson(Trees.object("collections", Trees.array(results, this::toJson))
                     .set("skipped", Trees.array(notCopied, Trees::scalar))));
             out().flush();
         }
@@ -204,13 +208,14 @@ final class MigrateCommand extends ClientCommand {
         } finally {
             progress.finish();
         }
+        unverified.put(result.collection(), TokenCheck.unverifiedVectors(collection));
         if (!output.isJson()) {
             print(result, out());
         }
         return result;
     }
 
-    private static void print(MigrateResult result, PrintWriter out) {
+    private void print(MigrateResult result, PrintWriter out) {
         IngestResult copied = result.copied();
         if (copied != null) {
             if (copied.resumedFromRow() > 0) {
@@ -225,10 +230,12 @@ final class MigrateCommand extends ClientCommand {
                     copied.pointsPerSecond());
         }
         List<String> differences = result.differences();
+        List<String> vectors = unverified.getOrDefault(result.collection(), List.of());
         if (differences.isEmpty()) {
             out.printf(
                     Locale.ROOT,
-                    "Verified '%s': both sides have %,d points, and %,d sampled points match%n",
+                    "%s '%s': both sides have %,d points, and %,d sampled points match%n",
+                    vectors.isEmpty() ? "Verified" : "Compared",
                     result.collection(),
                     result.points(),
                     result.sampledPoints());
@@ -241,16 +248,26 @@ final class MigrateCommand extends ClientCommand {
             out.println(
                     "To copy it again, stop writes to the source, and drop the copy or choose another name with --as.");
         }
+        for (String name : vectors) {
+            out.println("BM25 text queries may not find the sparse vector '" + name
+                    + "', because Grape cannot reproduce its"
+                    + " tokens from the payloads. If Qdrant's multilingual tokenizer made them, upsert the texts again."
+                    + " Nothing is wrong if the application computes its query vectors, or stores the texts elsewhere"
+                    + " and uses another tokenizer.");
+        }
         out.flush();
     }
 
-    private static JsonNode toJson(MigrateResult result) {
+    private JsonNode toJson(MigrateResult result) {
         ObjectNode json = Trees.object()
                 .put("collection", result.collection())
                 .put("sourcePoints", result.sourcePoints())
                 .put("points", result.points())
                 .put("sampledPoints", result.sampledPoints())
-                .set("differences", Trees.array(result.differences(), Trees::scalar));
+                .set("differences", Trees.array(result.differences(), Trees::scalar))
+                .set(
+                        "unverifiedVectors",
+                        Trees.array(unverified.getOrDefault(result.collection(), List.of()), Trees::scalar));
         IngestResult copied = result.copied();
         return copied == null
                 ? json

@@ -17,6 +17,7 @@ import io.grape.client.collection.Position;
 import io.grape.client.feed.Change;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
@@ -159,7 +160,7 @@ class BackupTest {
         films.update(Update.delete(Selector.ids(3)), Update.setPayload(Selector.ids(4), Map.of("title", "Léon")));
         assertThat(backUp().chunks()).as("a base and a patch").hasSize(2);
         List<Point> expected = contents("films");
-        String schema = CatalogCodec.encodeSchema(films.describe().schema());
+        CollectionSchema schema = films.describe().schema();
         for (Path location : List.of(directory, Path.of("../../tools/backup/src/test/resources/backup-v1"))) {
             dropAll();
             cli(ExitCode.OK, "verify", location, "--json");
@@ -167,7 +168,11 @@ class BackupTest {
             assertThat(contents("movies")).hasSize(11).isEqualTo(expected);
             assertThat(CatalogCodec.encodeSchema(
                             client.fixedCollection("films").info().schema()))
-                    .isEqualTo(schema);
+                    .as("an older backup keeps its BM25 tokens")
+                    .isEqualTo(CatalogCodec.encodeSchema(
+                            location.equals(directory)
+                                    ? schema
+                                    : schema.mapVectors(spec -> spec.options(Payloads.empty()))));
             assertThat(client.listCollections())
                     .extracting(CollectionInfo::name)
                     .containsExactly("films", "empty");

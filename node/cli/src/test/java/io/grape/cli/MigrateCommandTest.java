@@ -24,6 +24,7 @@ import io.grape.model.key.ShardKey;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
@@ -170,6 +171,9 @@ class MigrateCommandTest {
         assertThat(points(target.collection("films"))).isEqualTo(before).isEqualTo(points(films));
         CollectionSchema copied = target.fixedCollection("old films").info().schema();
         assertThat(copied.columns()).isEqualTo(schema.columns());
+        assertThat(Bm25Tokens.of(copied.column("words").spec()))
+                .as("a Grape source may have old tokens")
+                .isEqualTo(Bm25Tokens.LEGACY);
         assertThat(copied.indexes()).isEqualTo(schema.indexes());
         assertThat(copied.metadata()).isEqualTo(schema.metadata());
     }
@@ -340,6 +344,42 @@ class MigrateCommandTest {
             assertThat(remote.open("busy").description().notes()).isEmpty();
             assertThat(remote.open("busy").description().notes()).isEmpty();
         }
+    }
+
+    @Test
+    void bm25IsVerifiedOnlyIfItsTokensCanBeReproduced() {
+        CollectionClient texts =
+                source.createCollection("texts", CollectionSchema.empty().withVector("words", VectorSpec.bm25()));
+        // What Qdrant computed with German rules, and with its multilingual tokenizer.
+        texts.upsert(Point.of(1)
+                .vector("words", Vector.sparse(new int[] {146333812, 1505984139}, new float[] {1, 1}))
+                .payload(Payloads.parse("{\"a\":[{\"text\":\"Aktuelle Preise\"}],\"b\":\"other\"}")));
+        assertThat(migrate(ExitCode.OK)).contains("Verified 'texts'");
+
+        texts.upsert(Point.of(1)
+                .vector("words", Vector.sparse(new int[] {1240746652, 1765863102, 1841399256}, new float[] {1, 1, 1}))
+                .payload(Payloads.parse("{\"text\":\"東京の写真\"}")));
+        assertThat(migrate(ExitCode.OK, "-c", "texts", "--as", "japanese"))
+                .contains("Compared 'japanese'", "'words'", "multilingual")
+                .doesNotContain("Verified");
+        assertThat(migrate(ExitCode.OK, "-c", "texts", "--as", "japanese", "--json"))
+                .contains("\"unverifiedVectors\":[\"words\"]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void settingsOfQdrant121AreCopied(boolean usesGrpc) {
+        source.createCollection("recent", SchemaCodec.decode(Trees.fromJson("""
+                {"vectors": {"size": 2, "distance": "Dot"}, "rescoring_strategy": "by_shard", "id_tracker": {"memory": "pinned"},
+                 "strict_mode_config": {"enabled": true, "require_tenant_filter": true},
+                 "payload_schema": {"o[].t": {"type": "text", "nested": "o", "tokenizer": "code"}}}""")))
+                .upsert(numbered(3));
+
+        assertThat(migrate(ExitCode.OK, transport(usesGrpc))).contains("Verified 'recent'");
+
+        assertThat(Trees.toJson(SchemaCodec.encode(
+                        target.fixedCollection("recent").info().schema())))
+                .contains("by_shard", "pinned", "\"require_tenant_filter\":true", "\"nested\":\"o", "\"code\"");
     }
 
     @Test

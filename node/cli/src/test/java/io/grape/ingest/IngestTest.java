@@ -398,7 +398,8 @@ class IngestTest {
                 .zipSatisfy(points(name), (copy, original) -> assertThat(copy).isEqualTo(original));
         assertThat(SchemaCodec.encode(
                         client.fixedCollection("copy-" + name).info().schema()))
-                .isEqualTo(SchemaCodec.encode(schema));
+                .isEqualTo(
+                        SchemaCodec.encode(client.fixedCollection(name).info().schema()));
         assertThat(run("export", file.toString(), name, "--where", "n < 10")).isZero();
         assertThat(out.toString()).contains("Exported 9 points");
     }

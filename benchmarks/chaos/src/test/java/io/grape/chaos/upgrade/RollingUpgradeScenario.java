@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
+import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.admin.NodeStatus;
 import io.grape.codecs.FeatureVersion;
@@ -77,6 +78,20 @@ class RollingUpgradeScenario {
                     "-e",
                     cluster.endpoint(3));
             assertThat(client.collection("restored").count().points()).isPositive();
+            current.run(
+                    "backup",
+                    "restore",
+                    backups,
+                    "--collection",
+                    UpgradeLoad.WORDS,
+                    "--as",
+                    "old-words",
+                    "-e",
+                    cluster.endpoint(3));
+            CollectionClient words = client.collection("old-words");
+            assertThat(UpgradeLoad.countAdding(words))
+                    .isPositive()
+                    .isEqualTo(words.count().points());
             assertConverged(cluster, client);
         }
     }

@@ -6,11 +6,14 @@ import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.model.Point;
+import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.VectorSpec;
 import io.grape.platform.testing.Wait;
 import java.io.IOException;
 import java.net.URI;
@@ -40,6 +43,7 @@ import java.util.stream.LongStream;
 final class UpgradeLoad implements AutoCloseable {
     static final String NATIVE = "native";
     static final String REST = "rest";
+    static final String WORDS = "words";
     private static final int ROUNDS_PER_STEP = 6;
 
     private final LocalCluster cluster;
@@ -71,7 +75,12 @@ final class UpgradeLoad implements AutoCloseable {
         CollectionSchema schema = CollectionSchema.of(2, Metric.DOT).withIndex("text", IndexType.TEXT);
         client.createCollection(NATIVE, schema.withExpiry("until"));
         client.createCollection(REST, schema);
-        this.workers = List.of(start(this::writeAndCount), start(this::changeCatalog), start(this::callRest));
+        client.createCollection(WORDS, CollectionSchema.empty().withVector("words", VectorSpec.bm25()));
+        this.workers = List.of(
+                start(this::writeAndCount),
+                start(this::changeCatalog),
+                start(this::callRest),
+                start(this::embedAndSearch));
     }
 
     private Worker start(Round round) {
@@ -98,6 +107,19 @@ final class UpgradeLoad implements AutoCloseable {
                 Point.of(2 * round, new float[] {1, round}, Map.of("text", "Straße nach İzmir " + round)),
                 Point.of(2 * round + 1, new float[] {1, 0}, Map.of("until", "2000-01-01T00:00:00Z")));
         assertThat(points.count(Filter.field("text").text("nach")).points()).isEqualTo(round + 1);
+    }
+
+    /** The releases stem "adding" differently, and the groups must agree on the tokens of a query. */
+    private void embedAndSearch(long round) {
+        CollectionClient points = client.collection(WORDS);
+        points.upsert(Point.of(round % 100).vector("words", Vector.text("adding " + round)));
+        assertThat(countAdding(points)).isEqualTo(Math.min(round + 1, 100));
+    }
+
+    static int countAdding(CollectionClient points) {
+        return points.query(QueryRequest.text("adding").using("words").limit(1000))
+                .hits()
+                .size();
     }
 
     private void changeCatalog(long round) {

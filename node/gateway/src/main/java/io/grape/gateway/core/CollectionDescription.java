@@ -5,6 +5,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.shards.health.ClusterHealth;
 import io.grape.shards.health.ShardView;
@@ -61,7 +62,10 @@ final class CollectionDescription {
         ObjectNode config = (ObjectNode) DEFAULT_CONFIG.deepCopy();
         String effort = schema.options().at("/hnsw_config/indexing_effort").asString("");
         config.withObjectProperty("hnsw_config").put("ef_construct", EF_CONSTRUCT_BY_EFFORT.getOrDefault(effort, 100));
-        SchemaCodec.encode(schema).forEachEntry((name, value) -> {
+        ObjectNode encoded = SchemaCodec.encode(schema);
+        // Typed clients reject members that Qdrant lacks.
+        encoded.path("sparse_vectors").forEach(vector -> ((ObjectNode) vector).remove(Bm25Tokens.OPTION));
+        encoded.forEachEntry((name, value) -> {
             switch (name) {
                 case "hnsw_config", "wal_config", "optimizers_config" ->
                     value.forEachEntry(config.withObjectProperty(name.replace("optimizers", "optimizer"))::set);

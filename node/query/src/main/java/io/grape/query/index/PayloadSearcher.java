@@ -76,6 +76,11 @@ public final class PayloadSearcher implements AutoCloseable {
         return visible;
     }
 
+    /** Returns the feature version of the snapshot. */
+    public int featureVersion() {
+        return source.view.featureVersion();
+    }
+
     /** Returns a compiler whose filters mean the same as in {@link #select}. */
     public Function<Filter, CompiledFilter> compiler() {
         return CompiledFilter.compiler(source.view.schema(), source.view.featureVersion());

@@ -1,5 +1,6 @@
 package io.grape.query.stage;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.Vector;
@@ -8,6 +9,7 @@ import io.grape.model.filter.Filter;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.rules.ValueRules;
+import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
@@ -65,8 +67,17 @@ final class VectorQuery {
                         "a group cannot resolve point id " + input + "; send the point's vector");
             }
             Vector checked = vector.check("the query", value);
-            inputs.add(checked instanceof Vector.Text text ? Bm25Embedder.query(text) : checked);
+            inputs.add(checked instanceof Vector.Text text ? embed(text) : checked);
         }
+    }
+
+    private Vector embed(Vector.Text text) {
+        Bm25Tokens tokens = Bm25Tokens.of(spec);
+        // Groups exchange one frequency per token, so all use only the old tokens while a node of release 0.4.0 may
+        // remain.
+        return tokens == Bm25Tokens.LEGACY && context.searcher().featureVersion() >= FeatureVersion.V5
+                ? Bm25Embedder.query(text, Bm25Tokens.LEGACY, Bm25Tokens.QDRANT)
+                : Bm25Embedder.query(text, tokens);
     }
 
     /** Returns null if the request compares no vectors. */

@@ -2,10 +2,12 @@ package io.grape.query.text;
 
 import io.grape.model.Bm25;
 import io.grape.model.ModelException;
+import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
+import io.grape.model.schema.Bm25Tokens;
 import java.util.Arrays;
-import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.StringHelper;
 
@@ -25,23 +27,9 @@ public final class Bm25Embedder {
      *
      * @throws ModelException if the text has more distinct tokens than a sparse vector can hold
      */
-    public static Vector.Sparse document(Vector.Text text) {
+    public static Vector.Sparse document(Vector.Text text, Bm25Tokens tokens) {
         Bm25 options = text.options();
-        TextAnalyzer analyzer = TextAnalyzer.forBm25(options.analysis());
-        // A map of counts would take ten times the heap for the million prefixes that a text can have.
-        IntStream.Builder occurrences = IntStream.builder();
-        analyzer.anyDocumentToken(text.text(), token -> {
-            occurrences.add(indexOf(token));
-            if (analyzer.matchesPrefixes()) {
-                int longest = Math.min(MAX_PREFIX_LENGTH, token.codePointCount(0, token.length()) - 1);
-                for (int length = Math.max(1, options.analysis().minTokenLength()); length <= longest; length++) {
-                    occurrences.add(indexOf(token.substring(0, token.offsetByCodePoints(0, length))));
-                }
-            }
-            return false;
-        });
-        int[] sorted = occurrences.build().toArray();
-        Arrays.sort(sorted);
+        int[] sorted = occurrences(text.text(), options.analysis(), tokens);
         double saturation = options.k() * (1 - options.b() + options.b() * sorted.length / options.averageLength());
         int[] indices = distinct(sorted);
         float[] weights = new float[indices.length];
@@ -56,15 +44,38 @@ public final class Bm25Embedder {
         return Vector.sparse(indices, weights);
     }
 
+    /** Returns the index of each token of a document, with repetitions, sorted as signed numbers. */
+    public static int[] occurrences(String text, TextAnalysis analysis, Bm25Tokens tokens) {
+        TextAnalyzer analyzer = TextAnalyzer.forBm25(analysis, tokens);
+        // A map of counts would take ten times the heap for the million prefixes that a text can have.
+        IntStream.Builder occurrences = IntStream.builder();
+        analyzer.anyDocumentToken(text, token -> {
+            occurrences.add(indexOf(token));
+            if (analyzer.matchesPrefixes()) {
+                int longest = Math.min(MAX_PREFIX_LENGTH, token.codePointCount(0, token.length()) - 1);
+                for (int length = Math.max(1, analysis.minTokenLength()); length <= longest; length++) {
+                    occurrences.add(indexOf(token.substring(0, token.offsetByCodePoints(0, length))));
+                }
+            }
+            return false;
+        });
+        int[] sorted = occurrences.build().toArray();
+        Arrays.sort(sorted);
+        return sorted;
+    }
+
     /**
-     * Returns weight 1 for each distinct token.
+     * Returns weight 1 for each distinct token of any of the given kinds.
      *
      * @throws ModelException if the text has more distinct tokens than a sparse vector can hold
      */
-    public static Vector.Sparse query(Vector.Text text) {
-        List<String> tokens = TextAnalyzer.forBm25(text.options().analysis()).rankingTokens(text.text());
-        int[] indices = distinct(
-                tokens.stream().mapToInt(Bm25Embedder::indexOf).sorted().toArray());
+    public static Vector.Sparse query(Vector.Text text, Bm25Tokens... kinds) {
+        int[] indices = distinct(Stream.of(kinds)
+                .flatMap(kind ->
+                        TextAnalyzer.forBm25(text.options().analysis(), kind).rankingTokens(text.text()).stream())
+                .mapToInt(Bm25Embedder::indexOf)
+                .sorted()
+                .toArray());
         float[] weights = new float[indices.length];
         Arrays.fill(weights, 1);
         return Vector.sparse(indices, weights);

@@ -3,6 +3,7 @@ package io.grape.query.text;
 import io.grape.model.ModelException;
 import io.grape.model.TextAnalysis;
 import io.grape.model.filter.Filter;
+import io.grape.model.schema.Bm25Tokens;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
@@ -44,13 +45,14 @@ public final class TextAnalyzer {
     private static final int MAX_WORD_LENGTH = 1 << 20;
 
     /** In chars. Some stemmers take quadratic time, because they move the rest of the word for each replacement. */
-    private static final int MAX_STEMMED_LENGTH = 1024;
+    static final int MAX_STEMMED_LENGTH = 1024;
 
     /** Bounds the heap for a query. Only the multilingual and code tokenizers can exceed it, because they need no separators. */
     private static final int MAX_QUERY_TOKENS = TextAnalysis.MAX_TEXT_LENGTH / 2;
 
     private final TextAnalysis options;
     private final boolean normalizesUnicode;
+    private final boolean isLikeQdrant;
     private final Chain documents;
     private final Chain withStopwords;
 
@@ -68,10 +70,11 @@ public final class TextAnalyzer {
 
     /** Creates the analyzer of a text index. */
     public TextAnalyzer(TextAnalysis options) {
-        this(options, true);
+        this(options, true, false);
     }
 
-    private TextAnalyzer(TextAnalysis options, boolean normalizesUnicode) {
+    private TextAnalyzer(TextAnalysis options, boolean normalizesUnicode, boolean isLikeQdrant) {
+        this.isLikeQdrant = isLikeQdrant;
         this.options = options;
         this.normalizesUnicode = normalizesUnicode;
         this.documents = chain(true, true);
@@ -83,8 +86,9 @@ public final class TextAnalyzer {
      * Creates the analyzer for BM25, which normalizes Unicode only with the multilingual tokenizer. Stored vectors consist
      * of hashes of its tokens and cannot be rebuilt, so the tokens must never change.
      */
-    static TextAnalyzer forBm25(TextAnalysis options) {
-        return new TextAnalyzer(options, options.tokenizer() == TextAnalysis.Tokenizer.MULTILINGUAL);
+    static TextAnalyzer forBm25(TextAnalysis options, Bm25Tokens tokens) {
+        return new TextAnalyzer(
+                options, options.tokenizer() == TextAnalysis.Tokenizer.MULTILINGUAL, tokens == Bm25Tokens.QDRANT);
     }
 
     /** Returns whether a query token matches every document token that starts with it. */
@@ -202,7 +206,7 @@ public final class TextAnalyzer {
                             && test.test(token.substring(0, token.offsetByCodePoints(0, options.maxTokenLength())))) {
                         return true;
                     }
-                } else if (length >= Math.max(1, options.minTokenLength()) && test.test(token)) {
+                } else if (length >= Math.max(isLikeQdrant ? 0 : 1, options.minTokenLength()) && test.test(token)) {
                     return true;
                 }
             }
@@ -255,6 +259,9 @@ public final class TextAnalyzer {
         Tokenizer source = new WordTokenizer(options.tokenizer());
         TokenStream stream = new RewriteFilter(splitIdentifiers(source, concatenates), folder::fold);
         stream = isMultilingual() ? new ScriptFilter(stream) : stream;
+        if (isLikeQdrant) {
+            return new Chain(source, new QdrantWordFilter(stream, options, dropsStopwords));
+        }
         Set<String> stopwords = dropsStopwords ? foldedStopwords(folder) : Set.of();
         if (!stopwords.isEmpty()) {
             stream = new RewriteFilter(stream, word -> stopwords.contains(folder.mergeDotlessI(word)) ? "" : word);
@@ -281,6 +288,9 @@ public final class TextAnalyzer {
             }
         };
         TokenStream stream = splitIdentifiers(source, concatenates);
+        if (isLikeQdrant) {
+            return new Chain(source, new QdrantWordFilter(stream, options, dropsStopwords));
+        }
         stream = options.asciiFolding() ? new ASCIIFoldingFilter(stream) : stream;
         stream = options.lowercase() ? new LowerCaseFilter(stream) : stream;
         stream = dropsStopwords ? dropStopwords(stream) : stream;

@@ -11,6 +11,7 @@ import io.grape.model.filter.Filter;
 import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
+import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
@@ -21,6 +22,7 @@ import io.grape.query.filter.CompiledFilter;
 import io.grape.query.filter.KeyedRows;
 import io.grape.query.text.Bm25Embedder;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -113,7 +115,7 @@ public final class CompiledBatch {
     private final Map<Long, FilterSteps> filterStepsByPrefix = new HashMap<>();
     private final List<Scan> scans = new ArrayList<>();
     private final IdentityHashMap<ObjectNode, byte[]> storedPayloads = new IdentityHashMap<>();
-    private final IdentityHashMap<Vector.Text, Vector> embeddings = new IdentityHashMap<>();
+    private final Map<Bm25Tokens, IdentityHashMap<Vector.Text, Vector>> embeddings = new EnumMap<>(Bm25Tokens.class);
 
     /**
      * Compiles the operations with the meaning that they have in a feature version.
@@ -422,13 +424,18 @@ public final class CompiledBatch {
             VectorColumn column = schema.column(name);
             draft.setVector(
                     column.id(),
-                    vector instanceof Vector.Text text ? embed(draft, text) : column.check(draft.toString(), vector));
+                    vector instanceof Vector.Text text
+                            ? embed(draft, text, column)
+                            : column.check(draft.toString(), vector));
         });
     }
 
-    private Vector embed(PointDraft draft, Vector.Text text) {
+    private Vector embed(PointDraft draft, Vector.Text text, VectorColumn column) {
         draft.addStepCost(EMBEDDING_COST + text.text().length());
-        return embeddings.computeIfAbsent(text, Bm25Embedder::document);
+        Bm25Tokens tokens = Bm25Tokens.of(column.spec());
+        return embeddings
+                .computeIfAbsent(tokens, _ -> new IdentityHashMap<>())
+                .computeIfAbsent(text, _ -> Bm25Embedder.document(text, tokens));
     }
 
     private static void requireExists(PointDraft draft) {

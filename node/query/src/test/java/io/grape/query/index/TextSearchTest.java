@@ -9,6 +9,7 @@ import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.query.filter.CompiledFilter;
 import io.grape.query.text.Bm25Embedder;
@@ -161,9 +162,11 @@ class TextSearchTest {
                     assertThat(finds(id, text, mode)).as(context).isEqualTo(!tokens.isEmpty());
                 }
                 Vector.Text vector = new Vector.Text(text, Bm25.DEFAULT.analysis(options));
-                int[] stored = Bm25Embedder.document(vector).indices();
+                int[] stored = Bm25Embedder.document(vector, Bm25Tokens.QDRANT).indices();
                 if (stored.length > 0) {
-                    assertThat(Bm25Embedder.query(vector).indices()).as(context).containsAnyOf(stored);
+                    assertThat(Bm25Embedder.query(vector, Bm25Tokens.QDRANT).indices())
+                            .as(context)
+                            .containsAnyOf(stored);
                 }
             }
         }

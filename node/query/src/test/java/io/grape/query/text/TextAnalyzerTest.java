@@ -8,6 +8,7 @@ import io.grape.model.Bm25;
 import io.grape.model.TextAnalysis;
 import io.grape.model.TextAnalysis.Tokenizer;
 import io.grape.model.Vector;
+import io.grape.model.schema.Bm25Tokens;
 import io.grape.platform.testing.GoldenFiles;
 import java.io.IOException;
 import java.text.Normalizer;
@@ -38,9 +39,11 @@ class TextAnalyzerTest {
 
     @Test
     void bm25PrefixQueriesKeepStopWordsAndAreTruncated() {
-        var analyzer = TextAnalyzer.forBm25(DEFAULT.tokenizer(TextAnalysis.Tokenizer.PREFIX)
-                .stopwords(List.of("the"))
-                .maxTokenLength(4));
+        var analyzer = TextAnalyzer.forBm25(
+                DEFAULT.tokenizer(TextAnalysis.Tokenizer.PREFIX)
+                        .stopwords(List.of("the"))
+                        .maxTokenLength(4),
+                Bm25Tokens.LEGACY);
         assertThat(analyzer.documentTokens("the theory")).containsExactly("theo");
         assertThat(analyzer.queryTokens("the theory")).containsExactly("the", "theo");
     }
@@ -70,19 +73,21 @@ class TextAnalyzerTest {
         int[] indices = {156908512, 613153351};
         Vector.Text text = Vector.text("Hello, the foo won't just HELLO");
         double saturation = 1.2 * (0.25 + 0.75 * 3 / 256);
-        assertThat(Bm25Embedder.document(text)).isEqualTo(Vector.sparse(indices, new float[] {
+        assertThat(Bm25Embedder.document(text, Bm25Tokens.LEGACY)).isEqualTo(Vector.sparse(indices, new float[] {
             (float) (2.2 / (1 + saturation)), (float) (4.4 / (2 + saturation))
         }));
-        assertThat(Bm25Embedder.query(text)).isEqualTo(Vector.sparse(indices, new float[] {1, 1}));
-        assertThat(Bm25Embedder.document(Vector.text("the")).indices()).isEmpty();
+        assertThat(Bm25Embedder.query(text, Bm25Tokens.LEGACY)).isEqualTo(Vector.sparse(indices, new float[] {1, 1}));
+        assertThat(Bm25Embedder.document(Vector.text("the"), Bm25Tokens.LEGACY).indices())
+                .isEmpty();
         Bm25 prefixes = Bm25.DEFAULT.analysis(DEFAULT.tokenizer(TextAnalysis.Tokenizer.PREFIX));
-        assertThat(Bm25Embedder.document(new Vector.Text("food", prefixes)).indices())
+        assertThat(Bm25Embedder.document(new Vector.Text("food", prefixes), Bm25Tokens.LEGACY)
+                        .indices())
                 .hasSize(4)
                 .contains(indices[0]);
     }
 
     private static String tokens(TextAnalysis options, String text) {
-        return String.join(" ", TextAnalyzer.forBm25(options).documentTokens(text));
+        return String.join(" ", TextAnalyzer.forBm25(options, Bm25Tokens.LEGACY).documentTokens(text));
     }
 
     /** Apply uses these tokens. If an upgrade of Lucene, ICU or the JDK changes them, older entries still need the old ones. */
@@ -91,7 +96,7 @@ class TextAnalyzerTest {
     void tokensOfAReleaseNeverChange() throws IOException {
         assertThat(GoldenTokens.describe(TextAnalyzer::new))
                 .containsExactlyElementsOf(GoldenFiles.lines("tokens-index.txt"));
-        assertThat(GoldenTokens.describe(TextAnalyzer::forBm25))
+        assertThat(GoldenTokens.describe(options -> TextAnalyzer.forBm25(options, Bm25Tokens.LEGACY)))
                 .containsExactlyElementsOf(GoldenFiles.lines("tokens-bm25.txt"));
         assertThat(GoldenTokens.describeConditions())
                 .containsExactlyElementsOf(GoldenFiles.lines("tokens-conditions.txt"));
@@ -102,7 +107,7 @@ class TextAnalyzerTest {
         TextAnalysis german = TextAnalysis.language("german");
         String word = "ß".repeat(1_025);
 
-        assertThat(TextAnalyzer.forBm25(german).documentTokens(word + " Bücher"))
+        assertThat(TextAnalyzer.forBm25(german, Bm25Tokens.LEGACY).documentTokens(word + " Bücher"))
                 .containsExactly(word, "buch");
     }
 
@@ -122,8 +127,10 @@ class TextAnalyzerTest {
             Bm25 options = Bm25.DEFAULT.analysis(TextAnalysis.DEFAULT.tokenizer(tokenizer));
             Vector.Text composed = new Vector.Text("crème", options);
             Vector.Text decomposed = new Vector.Text("cre\u0300me", options);
-            assertThat(Bm25Embedder.query(composed).equals(Bm25Embedder.query(decomposed)))
-                    .isEqualTo(Bm25Embedder.document(composed).equals(Bm25Embedder.document(decomposed)))
+            assertThat(Bm25Embedder.query(composed, Bm25Tokens.LEGACY)
+                            .equals(Bm25Embedder.query(decomposed, Bm25Tokens.LEGACY)))
+                    .isEqualTo(Bm25Embedder.document(composed, Bm25Tokens.LEGACY)
+                            .equals(Bm25Embedder.document(decomposed, Bm25Tokens.LEGACY)))
                     .isEqualTo(tokenizer == Tokenizer.MULTILINGUAL);
         }
     }
@@ -160,7 +167,7 @@ class TextAnalyzerTest {
             """)
     void codeTokenizerSplitsIdentifiers(String text, String tokens) {
         TextAnalysis code = TextAnalysis.DEFAULT.tokenizer(TextAnalysis.Tokenizer.CODE);
-        for (TextAnalyzer analyzer : List.of(new TextAnalyzer(code), TextAnalyzer.forBm25(code))) {
+        for (TextAnalyzer analyzer : List.of(new TextAnalyzer(code), TextAnalyzer.forBm25(code, Bm25Tokens.LEGACY))) {
             assertThat(analyzer.documentTokens(text)).containsExactly(tokens.split(" "));
             assertThat(analyzer.rankingTokens(text)).containsExactly(tokens.split(" "));
         }

@@ -12,6 +12,8 @@ import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
+import io.grape.model.schema.Bm25Tokens;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.StrictMode.Limit;
@@ -88,7 +90,7 @@ final class StrictWrites {
         }
         StrictLimits limits = Objects.requireNonNull(collection.strictLimits());
         limits.rules().checkUpdates(operations);
-        checkTexts(operations, limits.rules());
+        checkTexts(operations, limits.rules(), collection.schema());
         if (operations.stream().anyMatch(operation -> !Updates.points(operation).isEmpty())) {
             checkAllQuotas(collection, limits.rules().mode());
         } else if (operations.stream().anyMatch(StrictWrites::addsPayload)) {
@@ -135,12 +137,15 @@ final class StrictWrites {
     }
 
     /** Only nodes can tell how many indices a text has. */
-    private static void checkTexts(List<Update> operations, StrictRules rules) {
+    private static void checkTexts(List<Update> operations, StrictRules rules, CollectionSchema schema) {
         operations.stream()
                 .flatMap(operation -> Updates.points(operation).stream())
                 .forEach(point -> point.vectors().forEach((name, vector) -> {
                     if (vector instanceof Vector.Text text && rules.mode().maxIndices(name) != StrictMode.UNLIMITED) {
-                        rules.checkVector(name, Bm25Embedder.document(text));
+                        rules.checkVector(
+                                name,
+                                Bm25Embedder.document(
+                                        text, Bm25Tokens.of(schema.column(name).spec())));
                     }
                 }));
     }

@@ -13,6 +13,7 @@ import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionDefinition.Drop;
 import io.grape.model.schema.CollectionSchema;
@@ -23,6 +24,7 @@ import io.grape.model.schema.SchemaInvariants;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorColumn;
+import io.grape.model.schema.VectorSpec;
 import io.grape.shards.ShardHash;
 import io.grape.store.config.NodeLimits;
 import java.util.ArrayList;
@@ -102,8 +104,15 @@ public final class CatalogEditor {
         checkCount(name, "cannot create");
         Checks.range("number of collections ever created", nextCollectionId, 0, ShardHash.BY_KEY_FLAG - 1);
         result = nextCollectionId | (schema.sharding() == Sharding.BY_KEY ? ShardHash.BY_KEY_FLAG : 0);
-        put(new CollectionDefinition(result, name, List.of(), schema.version(1), revision));
+        // A restored collection has the tokens of its backup, also if an older command restores it.
+        Bm25Tokens tokens = Names.isStaging(name) ? Bm25Tokens.LEGACY : defaultTokens();
+        put(new CollectionDefinition(
+                result, name, List.of(), schema.mapVectors(tokens::toStored).version(1), revision));
         nextCollectionId++;
+    }
+
+    private Bm25Tokens defaultTokens() {
+        return featureVersion < FeatureVersion.V5 ? Bm25Tokens.LEGACY : Bm25Tokens.QDRANT;
     }
 
     /** Drops a collection, which frees its name and aliases. It is kept for the given period, or removed if that is null. */
@@ -204,7 +213,10 @@ public final class CatalogEditor {
         CollectionDefinition old = definition(id);
         CollectionSchema schema = old.schema();
         for (SchemaChange change : changes) {
-            schema = change.applyTo(schema);
+            SchemaChange stored = change instanceof SchemaChange.AddVector(String name, VectorSpec spec)
+                    ? new SchemaChange.AddVector(name, defaultTokens().toStored(spec))
+                    : change;
+            schema = stored.applyTo(schema);
             checkVectorCount(schema);
         }
         if (!schema.equals(old.schema())) {

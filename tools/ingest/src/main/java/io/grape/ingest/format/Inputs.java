@@ -7,6 +7,7 @@ import io.grape.mapping.Suggestions;
 import io.grape.mapping.VectorField;
 import io.grape.model.key.ShardKey;
 import io.grape.model.rules.SchemaRules;
+import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.SchemaChange;
@@ -192,7 +193,8 @@ public final class Inputs {
         CollectionSchema schema = CollectionSchema.empty().sharding(hasShardKeys() ? Sharding.BY_KEY : Sharding.BY_ID);
         for (VectorField field : vectors()) {
             VectorSpec spec = exported != null
-                    ? exported.column(field.name()).spec()
+                    ? Bm25Tokens.LEGACY.asDefaultFor(
+                            exported.column(field.name()).spec())
                     : switch (field.kind()) {
                         case DENSE ->
                             VectorSpec.dense(field.dimension(), files.getFirst().metric());

@@ -8,6 +8,7 @@ import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.ShardKeyCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.key.ShardKey;
+import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.StrictMode;
@@ -76,6 +77,11 @@ public final class QdrantSource implements RemoteSource {
                 + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
         Input info = rest.get(path);
         CollectionSchema schema = schema(info);
+        if (schema.hasSparseVectors() && isGrape()) {
+            // Collection info does not say which tokens the vectors have, and with this choice, queries find both
+            // kinds.
+            schema = schema.mapVectors(Bm25Tokens.LEGACY::asDefaultFor);
+        }
         long points = info.get("points_count").or(0L, Input::integer);
         List<String> notes = new ArrayList<>();
         QdrantGrpc usable = grpcPort > 0 || points >= MIN_POINTS_TO_PROBE ? probeGrpc(name, path, notes) : null;
@@ -93,6 +99,14 @@ public final class QdrantSource implements RemoteSource {
         // Each retrieved id costs a token, and the application may still be reading.
         int maxSample = Math.clamp(strict.limit(StrictMode.Limit.READ_RATE_LIMIT) / 2, 1, maxLimit);
         return new QdrantCollection(rest, usable, name, path, description, maxLimit, maxSample);
+    }
+
+    private boolean isGrape() {
+        try {
+            return rest.get("/grape/v1/caller").has("role");
+        } catch (QdrantRest.RejectedException noSuchRoute) {
+            return false;
+        }
     }
 
     /** Rearranges collection info into the request that creates the collection. */

@@ -1,0 +1,92 @@
+package io.grape.query.text;
+
+import com.ibm.icu.lang.UCharacter;
+import com.ibm.icu.util.ULocale;
+import io.grape.model.Bm25;
+import io.grape.model.TextAnalysis;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.apache.lucene.analysis.FilteringTokenFilter;
+import org.apache.lucene.analysis.TokenStream;
+import org.apache.lucene.analysis.miscellaneous.ASCIIFoldingFilter;
+import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
+
+/** The folding, lower-casing, stop words and stemming of {@code qdrant/bm25}. Apply depends on them. Not thread-safe. */
+final class QdrantWordFilter extends FilteringTokenFilter {
+    private static final int MAX_FOLDED_CHARS = 4;
+    private static final Map<String, Set<String>> STOPWORDS = loadStopwords();
+
+    private final CharTermAttribute term = addAttribute(CharTermAttribute.class);
+    private final boolean foldsToAscii;
+    private final boolean lowercase;
+    private final boolean dropsStopwords;
+    private final List<Set<String>> listed;
+    private final Set<String> custom = new HashSet<>();
+    private final UnaryOperator<String> stemmer;
+
+    QdrantWordFilter(TokenStream input, TextAnalysis options, boolean dropsStopwords) {
+        super(input);
+        this.dropsStopwords = dropsStopwords;
+        foldsToAscii = options.asciiFolding();
+        lowercase = options.lowercase();
+        options.stopwords().forEach(word -> custom.add(toLowerCase(word)));
+        List<String> languages = custom.contains(Bm25.LEGACY_STOPWORDS) ? List.of() : options.stopwordLanguages();
+        listed = languages.stream()
+                .distinct()
+                .map(name -> STOPWORDS.getOrDefault(name, Set.of()))
+                .toList();
+        stemmer = QdrantStemmers.of(custom.contains(Bm25.LEGACY_STEMMER) ? null : options.stemmer());
+    }
+
+    /** As in Qdrant, a stem that is empty remains a token. */
+    @Override
+    protected boolean accept() {
+        String word = toLowerCase(foldsToAscii ? foldToAscii() : term.toString());
+        if (dropsStopwords && (custom.contains(word) || listed.stream().anyMatch(words -> words.contains(word)))) {
+            return false;
+        }
+        term.setEmpty().append(word.length() > TextAnalyzer.MAX_STEMMED_LENGTH ? word : stemmer.apply(word));
+        return true;
+    }
+
+    /** Qdrant's table is Lucene's, without three of its mistakes. */
+    private String foldToAscii() {
+        char[] folded = new char[MAX_FOLDED_CHARS * term.length()];
+        int length = 0;
+        for (int i = 0; i < term.length(); i++) {
+            switch (term.charAt(i)) {
+                case 'Ə' -> folded[length++] = 'Ə';
+                case 'ǥ', 'ǧ' -> folded[length++] = 'g';
+                default -> length = ASCIIFoldingFilter.foldToASCII(term.buffer(), i, folded, length, 1);
+            }
+        }
+        return new String(folded, 0, length);
+    }
+
+    /** Uses Unicode's full mapping, in which "İ" keeps its dot and a final "Σ" becomes "ς". */
+    private String toLowerCase(String word) {
+        return lowercase ? UCharacter.toLowerCase(ULocale.ROOT, word) : word;
+    }
+
+    private static Map<String, Set<String>> loadStopwords() {
+        try (InputStream in =
+                Objects.requireNonNull(QdrantWordFilter.class.getResourceAsStream("nltk-stopwords.tsv"))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .map(line -> List.of(line.split("\t", -1)))
+                    .collect(Collectors.toMap(List::getFirst, row -> Set.copyOf(row.subList(1, row.size()))));
+        } catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+    }
+}
