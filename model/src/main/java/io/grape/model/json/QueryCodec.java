@@ -112,6 +112,12 @@ public final class QueryCodec {
                 }
                 yield tree;
             }
+            case Query.Text text -> {
+                ObjectNode bm25 = Trees.object().put("k", text.k()).put("b", text.b());
+                yield Trees.object(
+                        "text",
+                        Trees.object("scoring", Trees.object("bm25", bm25)).put("query", text.text()));
+            }
             case Query.Recommend recommend ->
                 Trees.object(
                         "recommend",
@@ -260,7 +266,7 @@ public final class QueryCodec {
         if (!tagged.isPresent()) {
             return new Query.IdOrder();
         }
-        if (!tagged.node().isObject() || tagged.has("indices") || tagged.has("model") || tagged.has("text")) {
+        if (!tagged.node().isObject() || tagged.has("indices") || tagged.has("model")) {
             return new Query.Nearest(PointCodec.input(tagged), null);
         }
         if (tagged.node().size() == 1 && tagged.node().path("context").isNull()) {
@@ -268,6 +274,7 @@ public final class QueryCodec {
         }
         String kind = tagged.variant(
                 "nearest",
+                "text",
                 "recommend",
                 "discover",
                 "context",
@@ -282,6 +289,10 @@ public final class QueryCodec {
         return switch (kind) {
             case "nearest" ->
                 new Query.Nearest(PointCodec.input(in), tagged.get("mmr").orNull(QueryCodec::mmr));
+            case "text" -> {
+                tagged.refuse("options", "add the model of the document, or remove the options to search a text index");
+                yield text(in);
+            }
             case "recommend" -> recommend(in, false);
             case "discover" -> discover(in);
             case "context" -> new Query.Context(pairs(in));
@@ -304,6 +315,24 @@ public final class QueryCodec {
                 new Query.Formula(
                         ExpressionCodec.decode(in), tagged.get("defaults").members(Input::node));
         };
+    }
+
+    private static Query text(Input in) {
+        if (!in.node().isObject()) {
+            return new Query.Text(in.string());
+        }
+        Input scoring = in.get("scoring");
+        if (scoring.isPresent()) {
+            scoring.allowOnly("bm25");
+        }
+        if (!scoring.has("bm25")) {
+            return new Query.Text(in.get("query").string());
+        }
+        Input bm25 = scoring.get("bm25");
+        return new Query.Text(
+                in.get("query").string(),
+                bm25.get("k").or(Query.Text.DEFAULT_K, Input::float32),
+                bm25.get("b").or(Query.Text.DEFAULT_B, Input::float32));
     }
 
     private static Query.Mmr mmr(Input in) {

@@ -6,6 +6,7 @@ import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.Scalars;
+import io.grape.model.TextAnalysis;
 import io.grape.model.VectorInput;
 import io.grape.model.filter.Filter;
 import java.time.Instant;
@@ -65,6 +66,37 @@ public sealed interface Query {
             }
         }
     }
+
+    /**
+     * By BM25 in the payload field that the request is {@code using}, which needs a text index with scoring. Hits contain at
+     * least one token of the text. See Robertson and Zaragoza (2009).
+     *
+     * @param k term frequency saturation; not negative
+     * @param b strength of length normalisation, from 0 to 1
+     */
+    record Text(String text, float k, float b) implements Query {
+        /** The usual term frequency saturation. */
+        public static final float DEFAULT_K = 1.2f;
+
+        /** The usual strength of length normalisation. */
+        public static final float DEFAULT_B = 0.75f;
+
+        public Text {
+            Checks.range("length of the query text", text.length(), 0, TextAnalysis.MAX_TEXT_LENGTH);
+            if (!(k >= 0 && Float.isFinite(k))) {
+                throw ModelException.invalid("BM25 k is " + k + ", but must be finite and not negative");
+            }
+            if (!(b >= 0 && b <= 1)) {
+                throw ModelException.invalid("BM25 b is " + b + ", but must be from 0 to 1");
+            }
+        }
+
+        /** Creates a query with the usual parameters. */
+        public Text(String text) {
+            this(text, DEFAULT_K, DEFAULT_B);
+        }
+    }
+
     /** Near the positive examples and far from the negative ones. A point that lacks the vector is skipped or is an error. */
     record Recommend(List<VectorInput> positive, List<VectorInput> negative, Strategy strategy, boolean skipsMissing)
             implements Query {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param query how points are ranked
  * @param prefetch if not empty, only the union of these queries' results is ranked; their selectors are unused
- * @param using name of the vector to compare
+ * @param using name of the vector to compare, or path of the field that a {@link Query.Text} searches
  * @param filter condition on the results, which also applies to every prefetch
  * @param ef search breadth; 0 for the collection's default; unused by an exact search
  * @param exact whether to compare with every candidate instead of using the graph index
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param withVectors vectors to return
  * @param lookupFrom where point ids in the query are resolved; null for this collection and {@code using}
  * @param shardKey the shard keys to read; null for those of the client's view, which by default are all; only the outermost query has them
- * @param idfCorpus the points that IDF is computed over, or null for all; if present, the vector must have IDF weighting
+ * @param idfCorpus the points that IDF is computed over, or null for all; needs a {@link Query.Text} or a vector with IDF weighting
  * @param maxSparseDims number of components of a sparse query to search with, the largest by absolute value; 0 for all
  * @param withPrefetchScores whether each hit reports its score in every prefetch; unused in a prefetch and for groups
  */
@@ -83,8 +83,8 @@ public record QueryRequest(
                 "fusion and formulas need at least one prefetch");
         reject(fusion && !using.isEmpty(), "fusion compares no vectors; set 'using' on the prefetches instead");
         reject(
-                idfCorpus != null && query.inputs().isEmpty(),
-                "params.idf needs a query that compares sparse vectors; set it on that query or prefetch");
+                idfCorpus != null && query.inputs().isEmpty() && !(query instanceof Query.Text),
+                "params.idf needs a query that compares sparse vectors or ranks text; set it on that query or prefetch");
         reject(
                 scoreThreshold != null && (query instanceof Query.IdOrder || query instanceof Query.OrderBy),
                 "score_threshold needs a query that computes scores; use a filter instead");
@@ -122,6 +122,11 @@ public record QueryRequest(
     public static QueryRequest text(String text) {
         return nearest(Vector.text(text));
     }
+    /** Searches a payload field by keywords with BM25. The field needs a text index with scoring; see {@link Query.Text}. */
+    public static QueryRequest fullText(String path, String text) {
+        return of(new Query.Text(text)).using(path);
+    }
+
     /** Finds points like the positive examples and unlike the negative ones, by their average vector. */
     public static QueryRequest recommend(List<? extends VectorInput> positive, List<? extends VectorInput> negative) {
         return recommend(positive, negative, Query.Strategy.AVERAGE_VECTOR);

@@ -40,7 +40,7 @@ public sealed interface Stage {
 
     /**
      * Finds a group's best points. Answered by {@link StageResult.Points}, or by {@link StageResult.Statistics} if
-     * the vector is weighted by IDF, the stage has no statistics and the group owns only some of the shards.
+     * the query is weighted by IDF, the stage has no statistics and the group owns only some of the shards.
      *
      * @param request a query without point ids as inputs, fusion or MMR; its prefetches are not run. Its limit includes
      *     its offset, which a group may skip if it has all of the stage's points.

@@ -1,5 +1,6 @@
 package io.grape.model.stage;
 
+import io.grape.codecs.BackPressure;
 import io.grape.model.key.ShardKey;
 import io.grape.model.query.FacetCount;
 import io.grape.model.schema.Metric;
@@ -49,12 +50,22 @@ public sealed interface StageResult {
     /**
      * The inputs of the inverse document frequency.
      *
-     * @param points number of points that have the sparse vector
-     * @param frequencies for each distinct index of the query, in ascending unsigned order, the points that have it
+     * @param points number of documents: sparse vectors with an index, or texts with a token
+     * @param frequencies for each distinct index or token of the query, in ascending order, the documents that have it. For
+     *     a text index, the total length of the documents follows.
      */
     record Statistics(long points, List<Long> frequencies) implements StageResult {
-        /** Adds the statistics of another group. */
+        /** Returns the inverse document frequency at a position; see Robertson and Zaragoza (2009). */
+        public double idf(int position) {
+            long frequency = frequencies.get(position);
+            return StrictMath.log1p((points - frequency + 0.5) / (frequency + 0.5));
+        }
+
+        /** Adds the statistics of another group. Throws a retryable error if the groups analyzed the query differently. */
         public Statistics plus(Statistics other) {
+            if (other.frequencies.size() != frequencies.size()) {
+                throw BackPressure.CATALOG_CHANGE.error("a text index was redefined during the query; retry it");
+            }
             return new Statistics(
                     points + other.points,
                     IntStream.range(0, frequencies.size())

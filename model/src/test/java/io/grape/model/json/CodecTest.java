@@ -38,6 +38,7 @@ import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.rules.SchemaRules;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
@@ -199,6 +200,8 @@ class CodecTest {
         query(
                 "1, params: {exact: true, idf: {corpus: {must: {has_id: [1]}}}}",
                 BY_ID.idfCorpus(ONE).exact(true));
+        query("{text: 'x'}, using: 'a'", QueryRequest.fullText("a", "x"));
+        query("{text: {query: 'x', scoring: {bm25: {k: 2}}}}", QueryRequest.of(new Query.Text("x", 2, 0.75f)));
         query("{order_by: 'a'}", QueryRequest.of(Query.OrderBy.asc("a")));
         query("{sample: 'random'}, prefetch: {query: 1}", QueryRequest.sample().prefetch(BY_ID));
         query("{fusion: 'rrf'}, prefetch: [{query: 1}]", QueryRequest.rrf(BY_ID));
@@ -325,6 +328,10 @@ class CodecTest {
                         "a",
                         PayloadIndex.text(TextAnalysis.DEFAULT.lowercase(false).stopwords(List.of("x")))
                                 .phraseMatching(true)));
+        SCHEMA.check(
+                "{payload_schema: {'o[].a': {type: 'text', scoring: true, nested: 'o[]'}}}",
+                empty.withIndex(
+                        "o[].a", PayloadIndex.of(IndexType.TEXT).scoring(true).nested("o[]")));
         var aliases = new Syntax<>(SchemaCodec::decodeAliasActions, SchemaCodec::encodeAliasActions);
         aliases.check(
                 "{actions: [{create_alias: {alias_name: 'a', collection_name: 'c'}}, {delete_alias: {alias_name: 'b'}}]}",
@@ -440,5 +447,19 @@ class CodecTest {
                     .isInstanceOf(ModelException.class)
                     .hasMessageContaining("depth");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            o.t | "type":"keyword","nested":"o" | must start with
+            o[] | "type":"keyword","nested":"o" | must start with
+            a[].b[].c | "type":"geo","nested":"a[].b" | inside another array
+            a | "type":"keyword","scoring":true | only to a TEXT index
+            a | "type":"text","scoring":{"type":"tfidf"} | bm25
+            """)
+    void invalidIndexOptionsAreRejected(String field, String options, String message) {
+        String body = "{\"field_name\":\"" + field + "\",\"field_schema\":{" + options + "}}";
+        assertThatThrownBy(() -> SchemaRules.check(SchemaCodec.decodeCreateIndex(Trees.fromJson(body))))
+                .hasMessageContaining(message);
     }
 }

@@ -13,6 +13,7 @@ import io.grape.model.json.Trees;
 import io.grape.model.key.KeyedId;
 import io.grape.model.query.Hit;
 import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
@@ -59,14 +60,16 @@ final class SearchCommand extends PointsCommand {
 
     @Option(
             names = "--using",
-            paramLabel = "VECTOR",
-            description = "Named vector to search. Default: the unnamed vector, or for --text the only sparse vector")
+            paramLabel = "NAME",
+            description = "Named vector to search, or for --text a field whose text index has scoring. "
+                    + "Default: the unnamed vector; for --text the only sparse vector, or else the only such field")
     private @Nullable String using;
 
     @Option(
             names = "--text-options",
             paramLabel = "JSON",
-            description = "BM25 options with which the texts were stored, such as {\"tokenizer\": \"multilingual\"}")
+            description =
+                    "BM25 options with which the texts were stored, such as {\"tokenizer\": \"multilingual\"}. For a text index, only k and b")
     private @Nullable String textOptions;
 
     @Option(names = "-k", defaultValue = "10", description = "Number of results. Default: ${DEFAULT-VALUE}")
@@ -142,15 +145,11 @@ final class SearchCommand extends PointsCommand {
         PointFormat format = projection.format();
         try (GrapeClient client = options.connect()) {
             CollectionClient collection = consistency.open(client, name, shardKeys);
-            VectorColumn column = column(collection.info().schema());
-            rules.noEffectIf(column.spec().kind() != VectorSpec.Kind.DENSE, "on sparse and multi-vectors", "--ef");
-            Vector vector = queryVector(collection, column.name());
-            if (vector == null) {
+            QueryRequest ranking = ranking(collection, rules);
+            if (ranking == null) {
                 return ExitCode.CHECK_FAILED;
             }
-            QueryRequest request = QueryRequest.nearest(vector)
-                    .using(column.name())
-                    .where(condition)
+            QueryRequest request = ranking.where(condition)
                     .limit(k)
                     .offset(offset)
                     .exact(exact)
@@ -170,21 +169,56 @@ final class SearchCommand extends PointsCommand {
                 excludedIds == null ? Filter.all() : Filter.not(Filter.hasId(excludedIds)));
     }
 
-    private VectorColumn column(CollectionSchema schema) {
-        if (using != null || target.text == null) {
-            return schema.column(Objects.requireNonNullElse(using, Vector.DEFAULT_NAME));
+    /** Returns null if {@link #queryVector} does. */
+    private @Nullable QueryRequest ranking(CollectionClient collection, OptionRules rules) {
+        CollectionSchema schema = collection.info().schema();
+        String source = using != null || target.text == null
+                ? Objects.requireNonNullElse(using, Vector.DEFAULT_NAME)
+                : textSource(schema);
+        if (target.text != null
+                && schema.findColumn(source) == null
+                && !scoringFields(schema).isEmpty()) {
+            rules.noEffectIf(true, "on a text index", "--ef");
+            return QueryRequest.of(textQuery(target.text)).using(source);
         }
+        VectorColumn column = schema.column(source);
+        rules.noEffectIf(column.spec().kind() != VectorSpec.Kind.DENSE, "on sparse and multi-vectors", "--ef");
+        Vector vector = queryVector(collection, source);
+        return vector == null ? null : QueryRequest.nearest(vector).using(source);
+    }
+
+    private String textSource(CollectionSchema schema) {
         List<String> sparse = schema.columns().stream()
                 .filter(column -> column.spec().kind() == VectorSpec.Kind.SPARSE)
                 .map(VectorColumn::name)
                 .toList();
-        if (sparse.size() != 1) {
-            throw new ArgumentException("--text needs one sparse vector, but collection '" + name + "' has "
-                    + (sparse.isEmpty()
-                            ? "none; add one with 'grape collection alter NAME --vector words=bm25'"
-                            : sparse + "; choose one with --using"));
+        List<String> sources = sparse.isEmpty() ? scoringFields(schema) : sparse;
+        if (sources.size() != 1) {
+            throw new ArgumentException(
+                    "--text needs one sparse vector or text index with scoring, but collection '" + name + "' has "
+                            + (sources.isEmpty()
+                                    ? "none; add one with 'grape collection alter NAME --vector words=bm25'"
+                                    : sources + "; choose one with --using"));
         }
-        return schema.column(sparse.getFirst());
+        return sources.getFirst();
+    }
+
+    private static List<String> scoringFields(CollectionSchema schema) {
+        return schema.indexes().entrySet().stream()
+                .filter(index -> index.getValue().scoring())
+                .map(index -> index.getKey().toString())
+                .toList();
+    }
+
+    private Query.Text textQuery(String text) {
+        return JsonArguments.one("--text-options", Objects.requireNonNullElse(textOptions, "{}"), given -> {
+            Input in = Input.of(given);
+            in.allowOnly("k", "b");
+            return new Query.Text(
+                    text,
+                    in.get("k").or(Query.Text.DEFAULT_K, Input::float32),
+                    in.get("b").or(Query.Text.DEFAULT_B, Input::float32));
+        });
     }
 
     /** Returns null, after printing the reason, if {@code --id} has no stored vector. */

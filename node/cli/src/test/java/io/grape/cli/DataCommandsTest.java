@@ -96,6 +96,21 @@ class DataCommandsTest {
     }
 
     @Test
+    void searchRanksByATextIndex() {
+        run(
+                "collection create code --dimension 1 --metric dot --index o[].t={'type':'text','tokenizer':'code','scoring':true,'nested':'o'}");
+        run("upsert -c code `{'id':1,'payload':{'o':[{'t':'parseUrl of x'}]}} {'id':2,'payload':{'o':[{'t':'url'}]}}`");
+
+        assertThat(run("collection describe code"))
+                .contains("'nested':'o','scoring':{'type':'bm25'}", "'tokenizer':'code'");
+        assertThat(ids("search -c code --text URL")).containsExactly("2", "1");
+        assertThat(ids("search -c code --text URL --using o[].t --text-options {'b':0}"))
+                .containsExactly("1", "2");
+        assertThat(ids("search -c code --text URL --where `o[].t contains substring 'eU'`"))
+                .containsExactly("1");
+    }
+
+    @Test
     void queryFusesOrdersAndGroups() {
         assertThat(ids("query -c films --where year<2000 {'query':{'fusion':'rrf'},'prefetch':[{'query':[0,0]},"
                         + "{'query':{'text':'android','model':'bm25'},'using':'words'}]}"))

@@ -43,6 +43,7 @@ import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
@@ -181,7 +182,11 @@ class QuerySystemTest {
 
     /** Expects pairs of an id and a score. */
     private static void assertHits(QueryRequest request, double... expected) {
-        assertThat(hits(request).stream()
+        assertHits(hits(request), expected);
+    }
+
+    private static void assertHits(List<Hit> hits, double... expected) {
+        assertThat(hits.stream()
                         .flatMapToDouble(
                                 hit -> Arrays.stream(new double[] {hit.id().number(), hit.score()}))
                         .toArray())
@@ -217,6 +222,47 @@ class QuerySystemTest {
         QueryRequest query = QueryRequest.text("red dogs").using("words");
         assertHits(query, 2, red + dog, 3, dog, 1, red, 4, red);
         assertHits(query.where(Filter.hasId(3)), 3, dog);
+    }
+
+    @Test
+    void textIndexRanksByStatisticsOfAllGroups() {
+        CollectionSchema schema = CollectionSchema.of(2, Metric.DOT)
+                .withIndex("t", PayloadIndex.of(IndexType.TEXT).scoring(true))
+                .withIndex("plain", IndexType.TEXT);
+        List<String> texts = List.of("red fox", "red dog dog dog", "blue dog", "?", "red red");
+        for (EmbeddedGrape node : NODES) {
+            CollectionClient points = node.client().createCollection("texts", schema);
+            points.upsert(IntStream.range(0, texts.size())
+                    .mapToObj(id -> Point.of(id, new float[] {id, 0}, Map.of("t", texts.get(id), "parity", id % 2)))
+                    .toList());
+            points.delete(4);
+        }
+        // Three documents have 8 tokens, and two of them have each word.
+        double idf = Math.log(1 + 1.5 / 2.5);
+        double shortText = idf * 2.2 / (1 + 1.2 * (0.25 + 0.75 * 2 * 3 / 8));
+        double longNorm = 1.2 * (0.25 + 0.75 * 4 * 3 / 8);
+        double longText = idf * 2.2 * (1 / (1 + longNorm) + 3 / (3 + longNorm));
+        QueryRequest query = QueryRequest.fullText("t", "RED dog, red");
+
+        assertTextHits(query, 1, longText, 0, shortText, 2, shortText);
+        assertTextHits(query.scoreThreshold((float) shortText + 0.01f), 1, longText);
+        assertTextHits(query.prefetch(nearest(X).limit(2)), 2, shortText);
+        assertTextHits(
+                query.query(new Query.Text("fox", 0, 0)).idfCorpus(Filter.hasId(1, 2)), 0, Math.log(1 + 2.5 / 0.5));
+        assertTextHits(QueryRequest.rrf(query.limit(1)), 1, 0.5);
+        assertTextHits(QueryRequest.fullText("t", " "));
+        List<HitGroup> groups = read("texts", points -> points.queryGroups(query.groupBy("parity")));
+        assertThat(groups)
+                .extracting(group ->
+                        group.hits().stream().map(hit -> hit.id().number()).toList())
+                .containsExactly(List.of(1L), List.of(0L, 2L));
+        assertThatThrownBy(() -> assertTextHits(query.using("plain"))).hasMessageContaining("with scoring");
+        assertThatThrownBy(() -> assertTextHits(query.using(""))).hasMessageContaining("set 'using'");
+    }
+
+    private static void assertTextHits(QueryRequest request, double... expected) {
+        List<Hit> hits = read("texts", points -> points.query(request).hits());
+        assertHits(hits, expected);
     }
 
     @Test

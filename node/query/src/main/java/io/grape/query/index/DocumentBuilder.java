@@ -14,10 +14,13 @@ import io.grape.vectors.query.WorkMeter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.apache.lucene.analysis.TokenStream;
 import org.apache.lucene.analysis.tokenattributes.BytesTermAttribute;
 import org.apache.lucene.analysis.tokenattributes.TermFrequencyAttribute;
@@ -49,6 +52,7 @@ import tools.jackson.databind.JsonNode;
  * <tr><td>{@code flags}</td><td>A term for each {@link Flag} of each field</td></tr>
  * <tr><td>One per payload index</td><td>Distinct terms, {@link OrderKey} points, or (lat, lon) double points. For facets,
  * keywords, UUIDs, integers and booleans are both terms and doc values</td></tr>
+ * <tr><td>Per text index with scoring</td><td>Terms with frequencies, and the totals of the row; see {@link ScoredField}</td></tr>
  * <tr><td>Per {@link SparseField}</td><td>A term per index, with the weight as its frequency; the largest weight as a point</td></tr>
  * </table>
  */
@@ -63,8 +67,10 @@ final class DocumentBuilder {
     private static final int MAX_VALUES = 1 << 16;
 
     private static final int FORMAT_VERSION = 3;
-    private static final FieldType TOKENS = streamType(IndexOptions.DOCS);
-    private static final FieldType WEIGHTS = streamType(IndexOptions.DOCS_AND_CUSTOM_FREQS);
+    private static final FieldType TOKENS = streamType(IndexOptions.DOCS, false);
+    private static final FieldType WEIGHTS = streamType(IndexOptions.DOCS_AND_CUSTOM_FREQS, false);
+    private static final FieldType COUNTS = streamType(IndexOptions.DOCS_AND_FREQS, false);
+    private static final FieldType NORMED_WEIGHTS = streamType(IndexOptions.DOCS_AND_CUSTOM_FREQS, true);
 
     private final IndexLayout layout;
     private final long layoutHash;
@@ -129,7 +135,7 @@ final class DocumentBuilder {
                     || (field.type() == IndexType.UUID && element.isString() && value == null);
         }
         recheck |= distinct.size() > remainingValues
-                || !(field.type() == IndexType.TEXT ? addTokens(field, distinct) : addValues(field, distinct));
+                || !(field.scoring() ? addCounts(field, payload) : addDistinct(field, distinct));
         addFlag(field.name(), Flag.RECHECK, recheck);
         addFlag(field.name(), Flag.RESPELLED, respelled);
         addFlag(field.name(), Flag.MISSING, distinct.isEmpty());
@@ -141,6 +147,10 @@ final class DocumentBuilder {
         addFlag(field.name(), Flag.NULL, FieldValues.any(values, JsonNode::isNull));
         addFlag(field.name(), Flag.CONTAINS_NULL, nulls > 0);
         addFlag(field.name(), Flag.NOT_SINGLE, elements.size() - nulls != 1);
+    }
+
+    private boolean addDistinct(IndexedField field, Set<Object> values) {
+        return field.type() == IndexType.TEXT ? addTokens(field, values) : addValues(field, values);
     }
 
     /** Returns false if a value had to be omitted. */
@@ -186,8 +196,66 @@ final class DocumentBuilder {
         return complete;
     }
 
+    /** What a {@link ScoredField} holds of one token in one row. */
+    private record Occurrences(int maxCount, int minLength, int documents) {
+        Occurrences plus(Occurrences other) {
+            return new Occurrences(
+                    Math.max(maxCount, other.maxCount),
+                    Math.min(minLength, other.minLength),
+                    documents + other.documents);
+        }
+
+        int frequency() {
+            return ScoredField.frequency(maxCount, minLength);
+        }
+    }
+
+    /** Returns false, and adds nothing, unless every token fits. */
+    private boolean addCounts(IndexedField field, JsonNode payload) {
+        TextAnalyzer analyzer = analyzers.computeIfAbsent(field.analysis(), TextAnalyzer::new);
+        Map<String, Occurrences> tokens = new HashMap<>();
+        long totals = 0;
+        for (List<JsonNode> values : field.documents(payload)) {
+            Map<String, Integer> counts = new HashMap<>();
+            Predicate<String> overflows = token -> counts.merge(token, 1, Integer::sum) > ScoredField.MAX_COUNT
+                    || tokens.size() + counts.size() > remainingValues
+                    || !IndexedField.isTerm(token);
+            if (ScoredField.anyToken(values, analyzer, overflows)) {
+                return false;
+            }
+            int length = ScoredField.round(
+                    counts.values().stream().mapToInt(Integer::intValue).sum());
+            counts.forEach((token, count) -> tokens.merge(token, new Occurrences(count, length, 1), Occurrences::plus));
+            totals += length == 0 ? 0 : (1L << Integer.SIZE) + length;
+        }
+        remainingValues -= tokens.size();
+        // A norm stands for one length, but a nested index has several.
+        addFrequencies(field.name(), field.isNested() ? WEIGHTS : NORMED_WEIGHTS, tokens, Occurrences::frequency);
+        if (field.isNested()) {
+            addFrequencies(ScoredField.objectsName(field), COUNTS, tokens, Occurrences::documents);
+        }
+        for (long bits = totals; bits != 0; bits &= bits - 1) {
+            BytesRef bit = ScoredField.bitTerm(Long.numberOfTrailingZeros(bits));
+            document.add(new StringField(ScoredField.totalsName(field), bit, Field.Store.NO));
+        }
+        return true;
+    }
+
+    private void addFrequencies(
+            String name, FieldType type, Map<String, Occurrences> tokens, ToIntFunction<Occurrences> frequency) {
+        Iterator<Map.Entry<String, Occurrences>> entries = tokens.entrySet().iterator();
+        TermStream stream = streams.computeIfAbsent(name, _ -> new TermStream());
+        stream.set(tokens.size(), _ -> {
+            Map.Entry<String, Occurrences> token = entries.next();
+            stream.term.setBytesRef(new BytesRef(token.getKey()));
+            stream.frequency.setTermFrequency(frequency.applyAsInt(token.getValue()));
+        });
+        document.add(new Field(name, stream, type));
+    }
+
     private void addSparse(Column column, Row row) {
         String name = IndexLayout.sparseField(column.id());
+        // Only 0.4.0 reads this flag, after a rollback.
         addFlag(name, Flag.MISSING, !row.has(column.id()));
         int[] indices = row.sparseIndices(column);
         float[] weights = row.sparseWeights(column);
@@ -224,10 +292,10 @@ final class DocumentBuilder {
         }
     }
 
-    private static FieldType streamType(IndexOptions options) {
+    private static FieldType streamType(IndexOptions options, boolean hasNorms) {
         FieldType type = new FieldType();
         type.setIndexOptions(options);
-        type.setOmitNorms(true);
+        type.setOmitNorms(!hasNorms);
         type.freeze();
         return type;
     }

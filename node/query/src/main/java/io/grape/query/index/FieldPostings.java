@@ -1,13 +1,12 @@
 package io.grape.query.index;
 
 import io.grape.model.GeoPoint;
-import io.grape.model.filter.Filter;
 import io.grape.query.filter.GeoShape;
 import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.apache.lucene.document.DoublePoint;
@@ -35,11 +34,45 @@ record FieldPostings(IndexView view, String name) {
     }
 
     RoaringBitmap flagged(Flag flag) throws IOException {
-        Matches rows = view.cached(
-                name + flag,
-                Filter.all(),
-                () -> Matches.exactly(new FieldPostings(view, Flag.FIELD).terms(List.of(flag.term(name)), false)));
-        return Objects.requireNonNull(rows).certain();
+        FieldPostings flags = new FieldPostings(view, Flag.FIELD);
+        return view.cached(null, name + flag, () -> List.of(flags.terms(List.of(flag.term(name)), false)))
+                .getFirst();
+    }
+
+    /** Returns the rows with each of the 64 {@linkplain ScoredField#bitTerm bits}. */
+    List<RoaringBitmap> bits() throws IOException {
+        return view.cached(null, name, () -> {
+            List<RoaringBitmap> bits = new ArrayList<>();
+            for (int bit = 0; bit < Long.SIZE; bit++) {
+                bits.add(terms(List.of(ScoredField.bitTerm(bit)), false));
+            }
+            return bits;
+        });
+    }
+
+    /** Returns the rows without a point in any of the given parts of this field. Reads the points of a segment only once. */
+    RoaringBitmap withoutPoints(List<String> parts) throws IOException {
+        Search search = (segment, docs) -> {
+            RoaringBitmap found = view.cached(segment, name, () -> List.of(docsWithoutPoints(segment, parts)))
+                    .getFirst();
+            DocIdSetBuilder.BulkAdder adder = docs.grow(found.getCardinality());
+            found.forEach((int doc) -> adder.add(doc));
+        };
+        return view.cached(null, name, () -> List.of(collect(search))).getFirst();
+    }
+
+    private RoaringBitmap docsWithoutPoints(IndexSegment segment, List<String> parts) throws IOException {
+        DocIdSetBuilder docs = new DocIdSetBuilder(segment.reader().maxDoc());
+        for (String part : parts) {
+            PointValues points = segment.reader().getPointValues(part);
+            if (points != null) {
+                points.intersect(new PointCollector((_, _) -> Relation.CELL_INSIDE_QUERY, docs, view.meter()));
+            }
+        }
+        FixedBitSet bits = new FixedBitSet(segment.reader().maxDoc());
+        bits.or(docs.build().iterator());
+        bits.flip(0, bits.length());
+        return BitSetUtil.bitmapOf(bits.getBits());
     }
 
     /** Returns the rows with one of the terms or, if {@code prefixes} is set, with a term that starts with one. */

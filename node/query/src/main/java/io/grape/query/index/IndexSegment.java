@@ -5,6 +5,7 @@ import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
 import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 import org.apache.lucene.document.IntPoint;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.LeafReader;
@@ -101,17 +102,28 @@ record IndexSegment(LeafReader reader, int firstRow) {
         if (live != null) {
             live.applyMask(docs, 0);
         }
-        if (firstRow >= 0) {
-            excluded.forEach((int row) -> docs.clear(row - firstRow));
-        } else if (!excluded.isEmpty()) {
-            Scorer matches = IntPoint.newSetQuery(DocumentBuilder.ROW, excluded.toArray())
-                    .createWeight(new IndexSearcher(reader), ScoreMode.COMPLETE_NO_SCORES, 1)
-                    .scorer(reader.getContext());
-            if (matches != null) {
-                docs.andNot(matches.iterator());
-            }
+        for (int doc : docsOf(excluded)) {
+            docs.clear(doc);
         }
         return docs;
+    }
+
+    /** Returns the documents of the given rows in ascending order, including deleted ones. */
+    int[] docsOf(RoaringBitmap rows) throws IOException {
+        IntStream.Builder docs = IntStream.builder();
+        if (firstRow >= 0) {
+            rows.selectRange(firstRow, (long) firstRow + reader.maxDoc())
+                    .forEach((int row) -> docs.add(row - firstRow));
+        } else if (!rows.isEmpty()) {
+            Scorer matches = IntPoint.newSetQuery(DocumentBuilder.ROW, rows.toArray())
+                    .createWeight(new IndexSearcher(reader), ScoreMode.COMPLETE_NO_SCORES, 1)
+                    .scorer(reader.getContext());
+            DocIdSetIterator found = matches == null ? DocIdSetIterator.empty() : matches.iterator();
+            while (found.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
+                docs.add(found.docID());
+            }
+        }
+        return docs.build().toArray();
     }
 
     /** Returns how many of {@code docs} have the current term. Lucene copies dense postings a word at a time. */

@@ -50,6 +50,14 @@ final class IndexView {
         Matches run() throws IOException;
     }
 
+    /** Computes bitmaps from the index, which must not be modified afterwards. */
+    @FunctionalInterface
+    interface BitmapLookup {
+        List<RoaringBitmap> run() throws IOException;
+    }
+
+    private record Bitmaps(List<RoaringBitmap> all) {}
+
     StoreView store() {
         return store;
     }
@@ -160,5 +168,20 @@ final class IndexView {
             cache.put(scope, condition, matches, matches.sizeBytes());
         }
         return matches;
+    }
+
+    /** Returns the cached result of a lookup that depends only on the name and on one segment's documents, or else the snapshot. */
+    List<RoaringBitmap> cached(@Nullable IndexSegment segment, String name, BitmapLookup lookup) throws IOException {
+        Object source = segment == null
+                ? Objects.requireNonNull(snapshot).cacheKey()
+                : segment.reader().getCoreCacheHelper().getKey();
+        if (cache.get(List.of(source, name), Filter.all()) instanceof Bitmaps known) {
+            return known.all();
+        }
+        List<RoaringBitmap> bitmaps = lookup.run();
+        long bytes =
+                bitmaps.stream().mapToLong(RoaringBitmap::getLongSizeInBytes).sum();
+        cache.put(List.of(source, name), Filter.all(), new Bitmaps(bitmaps), bytes);
+        return bitmaps;
     }
 }

@@ -82,6 +82,7 @@ final class LuceneIndex implements Closeable {
         merges.setMinMergeMB(0.1);
         IndexWriterConfig config = new IndexWriterConfig(null)
                 .setRAMBufferSizeMB(BUFFER_MIB)
+                .setSimilarity(ScoredField.NORMS)
                 .setMergePolicy(merges)
                 .setMergeScheduler(new SerialMergeScheduler())
                 .setMaxFullFlushMergeWaitMillis(0)

@@ -17,6 +17,9 @@ import org.apache.lucene.index.ImpactsEnum;
  * result must also occur in one of the other, <em>essential</em> lists. Only those are read in full.
  */
 final class MaxScoreSearch {
+    /** Each open posting list occupies several kilobytes, so a longer query reads the stored values. */
+    static final int MAX_POSTING_LISTS = 2048;
+
     private static final int WINDOW = 4096;
 
     /** Keeps the windows small until there is a threshold. */
@@ -40,11 +43,22 @@ final class MaxScoreSearch {
         void collect(int doc, double score, double error) throws IOException;
     }
 
-    /** One posting list of a {@link SparseField}, with the factor for its magnitudes. */
+    /** Decodes term frequencies into values that are not negative. */
+    interface Magnitudes {
+        double of(int frequency);
+
+        /** Returns an upper bound for the segment. */
+        double max();
+
+        /** Returns an upper bound for the postings that have the given skip data. */
+        double max(FreqAndNormBuffer impacts);
+    }
+
+    /** One posting list, with the factor for its magnitudes. */
     static final class Postings {
         private final ImpactsEnum docs;
         private final double weight;
-        private final int maxFrequency;
+        private final Magnitudes magnitudes;
         private final long length;
 
         /** The most that the list adds to a score, up to document {@link #boundThrough}. */
@@ -52,15 +66,19 @@ final class MaxScoreSearch {
 
         private int boundThrough = -1;
 
-        Postings(ImpactsEnum docs, double weight, int maxFrequency) {
+        Postings(ImpactsEnum docs, double weight, Magnitudes magnitudes) {
             this.docs = docs;
             this.weight = weight;
-            this.maxFrequency = maxFrequency;
+            this.magnitudes = magnitudes;
             this.length = docs.cost();
         }
 
         private double product(int frequency) {
-            return weight * SparseField.magnitude(frequency);
+            return weight * magnitudes.of(frequency);
+        }
+
+        private double largestProduct() {
+            return Math.abs(weight) * magnitudes.max();
         }
 
         private int advance(int target) throws IOException {
@@ -72,21 +90,20 @@ final class MaxScoreSearch {
                 bound = 0;
                 boundThrough = -1;
             } else if (boundThrough < end - 1) {
-                bound = product(Math.min(maxFrequency, readMaxFrequency(start, end)));
+                bound = weight * readMaxMagnitude(start, end);
             }
         }
 
-        private int readMaxFrequency(int start, int end) throws IOException {
+        private double readMaxMagnitude(int start, int end) throws IOException {
             docs.advanceShallow(Math.max(start, docs.docID()));
             Impacts impacts = docs.getImpacts();
             for (int level = 0; level < impacts.numLevels(); level++) {
                 boundThrough = impacts.getDocIdUpTo(level);
                 if (boundThrough >= end - 1) {
-                    FreqAndNormBuffer ascending = impacts.getImpacts(level);
-                    return ascending.freqs[ascending.size - 1];
+                    return magnitudes.max(impacts.getImpacts(level));
                 }
             }
-            return maxFrequency;
+            return magnitudes.max();
         }
     }
 
@@ -96,12 +113,7 @@ final class MaxScoreSearch {
 
     void search(List<Postings> postings, int maxDoc, Collector collector) throws IOException {
         Postings[] lists = postings.toArray(Postings[]::new);
-        // Products of floats are exact as doubles, and each addition errs by at most half an ulp of the largest sum.
-        double largestSum = 0;
-        for (Postings list : lists) {
-            largestSum += Math.abs(list.product(list.maxFrequency));
-        }
-        double error = 4.0 * lists.length * Math.ulp(largestSum);
+        double error = maxError(postings);
         double[] boundSums = new double[lists.length + 1];
         for (int start = 0; start < maxDoc; ) {
             int end = start + Math.min(windowSize, maxDoc - start);
@@ -124,6 +136,41 @@ final class MaxScoreSearch {
             }
             start = end;
         }
+    }
+
+    /** Collects those of a few documents, in ascending order, that are in some list and can reach the threshold. */
+    static void searchAmong(List<Postings> lists, int[] docs, Collector collector) throws IOException {
+        double error = maxError(lists);
+        // Common tokens have low weights and are the slowest to look up, so they come last and are often skipped.
+        lists.sort(Comparator.comparingDouble(Postings::largestProduct).reversed());
+        double[] remaining = new double[lists.size() + 1];
+        for (int i = lists.size() - 1; i >= 0; i--) {
+            remaining[i] = remaining[i + 1] + lists.get(i).largestProduct();
+        }
+        for (int doc : docs) {
+            double threshold = collector.threshold() - error;
+            double score = 0;
+            boolean isListed = false;
+            for (int i = 0; i < lists.size() && score + remaining[i] >= threshold; i++) {
+                Postings list = lists.get(i);
+                if (list.advance(doc) == doc) {
+                    score += list.product(list.docs.freq());
+                    isListed = true;
+                }
+            }
+            if (isListed && score >= threshold) {
+                collector.collect(doc, score, error);
+            }
+        }
+    }
+
+    /** The products do not depend on the order, and each addition errs by at most half an ulp of the largest sum. */
+    private static double maxError(List<Postings> lists) {
+        double largestSum = 0;
+        for (Postings list : lists) {
+            largestSum += list.largestProduct();
+        }
+        return 4.0 * lists.size() * Math.ulp(largestSum);
     }
 
     /** Moves the optional lists to the front, preferring long ones, sums their bounds, and returns their number. */

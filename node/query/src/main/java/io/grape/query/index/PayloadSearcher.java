@@ -4,6 +4,7 @@ import io.grape.model.PayloadPath;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.key.StoredIds;
+import io.grape.model.stage.StageResult;
 import io.grape.query.filter.CompiledFilter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Answers filters, facets, ordering and sparse vector searches on the {@link VisibleRows} of one store view. Results
+ * Answers filters, facets, ordering, and sparse vector and text searches on the {@link VisibleRows} of one store view. Results
  * are exact and do not depend on the state of the index. If the index turns out to be damaged, the searcher reports
  * that and reads the rows instead. Not thread-safe.
  */
@@ -168,7 +169,7 @@ public final class PayloadSearcher implements AutoCloseable {
         return read(() -> new SparseSearch(source.view, columnId).topK(Vector.sparse(indices, weights), k, selection));
     }
 
-    /** Counts the visible points that have a sparse vector, and those that have each of the indices. */
+    /** Counts the visible points whose sparse vector is not empty, and those that have each of the indices. */
     public SparseStatistics sparseStatistics(int columnId, int[] indices) {
         return read(() -> new SparseSearch(source.view, columnId).statistics(indices, visible));
     }
@@ -180,6 +181,21 @@ public final class PayloadSearcher implements AutoCloseable {
         }
         RoaringBitmap rows = select(corpus).rows();
         return read(() -> new SparseSearch(source.view, columnId).statistics(indices, rows));
+    }
+
+    /** Returns the k selected rows with the highest BM25 scores, with ties by ascending id. Each has a token of the query. */
+    public List<ScoredRow> textTopK(
+            QueryTokens query, StageResult.Statistics statistics, int k, RowSelection selection) {
+        return read(() -> new TextSearch(source.view, query).topK(statistics, k, selection));
+    }
+
+    /** Returns the statistics for {@link #textTopK} of the visible points that match {@code corpus}. */
+    public StageResult.Statistics textStatistics(QueryTokens query, Filter corpus) {
+        if (corpus.isAll()) {
+            return read(() -> new TextSearch(source.view, query).statistics(visible));
+        }
+        RoaringBitmap rows = select(corpus).rows();
+        return read(() -> new TextSearch(source.view, query).statistics(rows));
     }
 
     /**

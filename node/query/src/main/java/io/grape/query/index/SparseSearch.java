@@ -3,16 +3,16 @@ package io.grape.query.index;
 import io.grape.model.Vector;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.agrona.collections.Int2IntHashMap;
+import org.apache.lucene.index.FreqAndNormBuffer;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.TermsEnum;
 import org.apache.lucene.util.FixedBitSet;
-import org.apache.lucene.util.NumericUtils;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -20,9 +20,6 @@ import org.roaringbitmap.RoaringBitmap;
  * float. It depends neither on indexing progress nor on pruning.
  */
 final class SparseSearch {
-    /** Each open posting list occupies several kilobytes, so a longer query reads the stored vectors. */
-    private static final int MAX_POSTING_LISTS = 2048;
-
     /** A selection with a smaller share of the rows is faster to score from its stored vectors. */
     private static final int MIN_SELECTIVITY_DIVISOR = 256;
 
@@ -70,7 +67,9 @@ final class SparseSearch {
         long[] frequencies = new long[indices.length];
         long[] points = {0};
         if (!current.isEmpty()) {
-            points[0] = RoaringBitmap.andNotCardinality(current, new FieldPostings(view, field).flagged(Flag.MISSING));
+            List<String> maxima =
+                    weightFields.stream().map(SparseField::maximumName).toList();
+            points[0] = RoaringBitmap.andNotCardinality(current, new FieldPostings(view, field).withoutPoints(maxima));
             if (isEveryPoint) {
                 countCurrent(indices, frequencies);
             } else {
@@ -78,8 +77,9 @@ final class SparseSearch {
             }
         }
         view.forEachLive(unindexed, row -> {
-            points[0] += read(row).has(column.id()) ? 1 : 0;
-            for (int index : stored.sparseIndices(column)) {
+            int[] storedIndices = read(row).sparseIndices(column);
+            points[0] += storedIndices.length > 0 ? 1 : 0;
+            for (int index : storedIndices) {
                 int position = positions.get(index);
                 if (position >= 0) {
                     frequencies[position]++;
@@ -116,81 +116,57 @@ final class SparseSearch {
     }
 
     List<ScoredRow> topK(Vector.Sparse query, int k, RowSelection selection) throws IOException {
-        Ranking ranking = new Ranking(query, k, selection);
+        TopScores top = new TopScores(view, k, selection);
+        Int2IntHashMap positions = positions(query.indices());
+        IntConsumer offerStored = row -> offerStored(row, query, positions, top);
         RoaringBitmap remaining = selection.candidates();
-        if (query.indices().length <= MAX_POSTING_LISTS
+        if (query.indices().length <= MaxScoreSearch.MAX_POSTING_LISTS
                 && remaining.cardinalityExceeds(view.store().size() / MIN_SELECTIVITY_DIVISOR)) {
             MaxScoreSearch search = new MaxScoreSearch(view.meter());
             for (IndexSegment segment : view.segments()) {
-                search.search(open(segment, query), segment.reader().maxDoc(), ranking.collector(segment, remaining));
+                search.search(
+                        open(segment, query),
+                        segment.reader().maxDoc(),
+                        top.collector(segment, remaining, false, offerStored));
             }
             remaining.and(view.staleRows());
         }
-        view.forEachLive(remaining, ranking::offerStored);
-        return ranking.top
-                .bestFirst()
-                .map(entry -> new ScoredRow(entry.row(), score(entry.key())))
-                .toList();
+        view.forEachLive(remaining, offerStored);
+        return top.bestFirst();
     }
 
-    /** The best selected rows so far. */
-    private final class Ranking {
-        private final Vector.Sparse query;
-        private final Int2IntHashMap positions;
-        private final RowSelection selection;
-        private final TopRows top;
-
-        Ranking(Vector.Sparse query, int k, RowSelection selection) {
-            this.query = query;
-            this.positions = positions(query.indices());
-            this.selection = selection;
-            this.top = new TopRows(view.store(), k, true);
-        }
-
-        void offerStored(int row) {
-            int[] indices = read(row).sparseIndices(column);
-            float[] weights = stored.sparseWeights(column);
-            double score = 0;
-            boolean overlaps = false;
-            for (int i = 0; i < indices.length; i++) {
-                int position = positions.get(indices[i]);
-                if (position >= 0) {
-                    score += (double) query.values()[position] * weights[i];
-                    overlaps = true;
-                }
-            }
-            if (overlaps) {
-                top.offer(row, key(score), selection);
+    private void offerStored(int row, Vector.Sparse query, Int2IntHashMap positions, TopScores top) {
+        int[] indices = read(row).sparseIndices(column);
+        float[] weights = stored.sparseWeights(column);
+        double score = 0;
+        boolean overlaps = false;
+        for (int i = 0; i < indices.length; i++) {
+            int position = positions.get(indices[i]);
+            if (position >= 0) {
+                score += (double) query.values()[position] * weights[i];
+                overlaps = true;
             }
         }
+        if (overlaps) {
+            top.offer(row, score);
+        }
+    }
 
-        /** Returns a collector that offers those of the candidates that are current. */
-        MaxScoreSearch.Collector collector(IndexSegment segment, RoaringBitmap candidates) {
-            IndexSegment.RowLookup lookup = segment.rowLookup();
-            return new MaxScoreSearch.Collector() {
-                @Override
-                public double threshold() {
-                    // A slightly lower score can round to a tie, and win it by its id.
-                    return Math.nextDown(score(top.worstKeyOr(key(Double.NEGATIVE_INFINITY))));
-                }
+    /** The magnitudes of the weights in a {@link SparseField} of one segment. */
+    private record Weights(int maxFrequency) implements MaxScoreSearch.Magnitudes {
+        @Override
+        public double of(int frequency) {
+            return SparseField.magnitude(frequency);
+        }
 
-                @Override
-                public void collect(int doc, double score, double error) throws IOException {
-                    long highest = key(score + error);
-                    int row = top.isCompetitive(highest) ? lookup.row(doc) : StoreView.NO_ROW;
-                    if (row == StoreView.NO_ROW
-                            || !candidates.contains(row)
-                            || view.staleRows().contains(row)) {
-                        return;
-                    }
-                    if (key(score - error) == highest) {
-                        top.offer(row, highest, selection);
-                    } else {
-                        // The order of the additions could change the rounded score.
-                        offerStored(row);
-                    }
-                }
-            };
+        @Override
+        public double max() {
+            return of(maxFrequency);
+        }
+
+        @Override
+        public double max(FreqAndNormBuffer ascending) {
+            return of(Math.min(maxFrequency, ascending.freqs[ascending.size - 1]));
         }
     }
 
@@ -200,7 +176,9 @@ final class SparseSearch {
                 segment,
                 query.indices(),
                 (position, term, sign, maxFrequency) -> lists.add(new MaxScoreSearch.Postings(
-                        term.impacts(PostingsEnum.FREQS), (double) sign * query.values()[position], maxFrequency)));
+                        term.impacts(PostingsEnum.FREQS),
+                        (double) sign * query.values()[position],
+                        new Weights(maxFrequency))));
         return lists;
     }
 
@@ -221,15 +199,6 @@ final class SparseSearch {
         view.store().read(row, column.id(), stored);
         view.meter().charge(IndexSegment.DOCUMENT_COST * (8L + stored.length(column.id()) / Long.BYTES));
         return stored;
-    }
-
-    /** Rounds a score to a finite float other than negative zero, and returns a key with the same order. */
-    private static long key(double score) {
-        return NumericUtils.floatToSortableInt(Math.clamp((float) score, -Float.MAX_VALUE, Float.MAX_VALUE) + 0f);
-    }
-
-    private static float score(long key) {
-        return NumericUtils.sortableIntToFloat((int) key);
     }
 
     private static Int2IntHashMap positions(int[] indices) {

@@ -3,7 +3,7 @@ package io.grape.query.index;
 /**
  * The counts of live points from which inverse document frequencies are computed.
  *
- * @param points number of points that have the sparse vector
+ * @param points number of points whose sparse vector has at least one index
  * @param frequencies for each requested index, the number of points whose vector contains it
  */
 @SuppressWarnings("ArrayRecordComponent") // The caller owns the array.

@@ -59,7 +59,7 @@ final class GroupRanker {
     private final PayloadPath path;
     private final Grouping grouping;
     private final Set<Object> wanted;
-    private final @Nullable VectorQuery vectors;
+    private final @Nullable PreparedQuery prepared;
     private final HitReader reader;
     private final LongConsumer reserveBytes;
     private final CompiledFilter filter;
@@ -86,7 +86,7 @@ final class GroupRanker {
     GroupRanker(
             StageContext context,
             Stage.Points stage,
-            @Nullable VectorQuery vectors,
+            @Nullable PreparedQuery prepared,
             HitReader reader,
             LongConsumer reserveBytes) {
         if (stage.groupBy() == null || stage.grouping() == null) {
@@ -98,7 +98,7 @@ final class GroupRanker {
         this.path = stage.groupBy();
         this.grouping = stage.grouping();
         this.wanted = new HashSet<>(grouping.keys());
-        this.vectors = vectors;
+        this.prepared = prepared;
         this.reader = reader;
         this.reserveBytes = reserveBytes;
         this.filter = context.searcher().compiler().apply(stage.request().filter());
@@ -240,7 +240,7 @@ final class GroupRanker {
 
     private List<RowRanker.Entry> rank(Stage.Points points, RowSelection rows, int limit) {
         RowRanker ranker = new RowRanker(context, points, rows);
-        List<RowRanker.Entry> entries = ranker.rank(vectors, limit);
+        List<RowRanker.Entry> entries = ranker.rank(prepared, limit);
         metric = ranker.metric();
         wasLastSearchAScan = ranker.hasScoredEveryRow();
         return entries;

@@ -15,6 +15,7 @@ import io.grape.model.stage.Similarity;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StagePlan;
 import io.grape.query.index.RowSelection;
+import io.grape.query.index.ScoredRow;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.Hits;
@@ -93,13 +94,14 @@ final class RowRanker {
         return rows;
     }
 
-    /** Returns the best rows that pass the threshold. {@code vectors} is null if the query compares none. */
-    List<Entry> rank(@Nullable VectorQuery vectors, int limit) {
+    /** Returns the best rows that pass the threshold. {@code prepared} is null if the query compares neither vectors nor text. */
+    List<Entry> rank(@Nullable PreparedQuery prepared, int limit) {
         long rowsBefore = view.rowsRead();
-        List<Entry> best = vectors != null
+        List<Entry> best = prepared instanceof VectorQuery vectors
                 ? byVectors(vectors, limit)
                 : switch (request.query()) {
                     case Query.IdOrder _ -> byId(limit);
+                    case Query.Text _ when prepared instanceof TextQuery text -> entries(text.topK(limit, selection));
                     case Query.OrderBy orderBy -> byField(orderBy, limit);
                     case Query.Formula formula ->
                         scan(new FormulaScorer(context, formula, stage.prefetched()), Row.PAYLOAD, limit);
@@ -135,13 +137,8 @@ final class RowRanker {
             return entries(view.search(vectors.column(), dense.values(), limit, searchParameters(vectors, limit)));
         }
         if (target instanceof Vector.Sparse sparse) {
-            strategy = "inverted_index";
-            return context
-                    .searcher()
-                    .sparseTopK(vectors.column().id(), sparse.indices(), sparse.values(), limit, selection)
-                    .stream()
-                    .map(hit -> entry(hit.row(), hit.score()))
-                    .toList();
+            return entries(context.searcher()
+                    .sparseTopK(vectors.column().id(), sparse.indices(), sparse.values(), limit, selection));
         }
         RowScorer scorer = vectors.scorer(target);
         return scan(
@@ -187,6 +184,11 @@ final class RowRanker {
             ef = SearchPlanner.defaultEf(limit, view.size());
         }
         return Math.min(SearchPlanner.MAX_EF, factor * ef);
+    }
+
+    private List<Entry> entries(List<ScoredRow> hits) {
+        strategy = "inverted_index";
+        return hits.stream().map(hit -> entry(hit.row(), hit.score())).toList();
     }
 
     private List<Entry> entries(Hits hits) {

@@ -143,20 +143,20 @@ public final class StageExecutor {
     private StageResult points(StageContext context, Stage.Points stage) {
         QueryRequest request = stage.request();
         HitReader reader = new HitReader(context, stage);
-        VectorQuery vectors = VectorQuery.of(context, request);
-        if (vectors != null && vectors.needsStatistics()) {
+        PreparedQuery prepared = PreparedQuery.of(context, request);
+        if (prepared != null && prepared.needsStatistics()) {
             StageResult.Statistics statistics = stage.statistics();
             if (statistics == null && !context.ownsAllShards()) {
-                return vectors.localStatistics();
+                return prepared.localStatistics();
             }
-            vectors.applyIdf(statistics == null ? vectors.localStatistics() : statistics);
+            prepared.applyIdf(statistics == null ? prepared.localStatistics() : statistics);
         }
         if (stage.grouping() != null) {
-            return grouped(new GroupRanker(context, stage, vectors, reader, this::reserve), reader);
+            return grouped(new GroupRanker(context, stage, prepared, reader, this::reserve), reader);
         }
         return request.query() instanceof Query.IdOrder
                 ? page(context, stage, reader)
-                : ranked(context, stage, vectors, reader);
+                : ranked(context, stage, prepared, reader);
     }
 
     private StageResult page(StageContext context, Stage.Points stage, HitReader reader) {
@@ -183,7 +183,7 @@ public final class StageExecutor {
 
     /** Ranks in batches, each among the rows that remain, so that only the returned hits take memory. */
     private StageResult ranked(
-            StageContext context, Stage.Points stage, @Nullable VectorQuery vectors, HitReader reader) {
+            StageContext context, Stage.Points stage, @Nullable PreparedQuery prepared, HitReader reader) {
         QueryRequest request = stage.request();
         int limit = Math.min(request.limit(), maxK);
         int offset = context.ownsAllShards() ? request.offset() : 0;
@@ -192,7 +192,7 @@ public final class StageExecutor {
         for (int count = 0; ; ) {
             RowRanker ranker = new RowRanker(context, stage, remaining);
             int wanted = batchSize(context, request.query(), limit - count);
-            List<RowRanker.Entry> batch = ranker.rank(vectors, wanted);
+            List<RowRanker.Entry> batch = ranker.rank(prepared, wanted);
             read(batch.subList(Math.clamp((long) offset - count, 0, batch.size()), batch.size()), reader, hits);
             count += batch.size();
             // Callers pass a huge limit to mean all matches, which is an error only if some would be left out.

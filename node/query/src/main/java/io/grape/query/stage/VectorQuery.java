@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The inputs of a query by vectors, prepared for comparison with one named vector. */
-final class VectorQuery {
+final class VectorQuery implements PreparedQuery {
     /** The number of rows that a stored multi-vector is assumed to have when charging the work meter. */
     private static final int ASSUMED_MULTI_ROWS = 64;
 
@@ -96,11 +96,13 @@ final class VectorQuery {
         return spec.metric();
     }
 
-    boolean needsStatistics() {
+    @Override
+    public boolean needsStatistics() {
         return spec.idf();
     }
 
-    StageResult.Statistics localStatistics() {
+    @Override
+    public StageResult.Statistics localStatistics() {
         int[] indices =
                 Arrays.stream(sparseIndices()).mapToInt(index -> (int) index).toArray();
         var statistics =
@@ -110,18 +112,16 @@ final class VectorQuery {
                 Arrays.stream(statistics.frequencies()).boxed().toList());
     }
 
-    /** Multiplies each weight by its inverse document frequency; see Robertson and Zaragoza (2009). */
-    void applyIdf(StageResult.Statistics statistics) {
+    @Override
+    public void applyIdf(StageResult.Statistics statistics) {
         long[] indices = sparseIndices();
         Checks.range("number of document frequencies", statistics.frequencies().size(), indices.length, indices.length);
         inputs.replaceAll(input -> {
             Vector.Sparse sparse = (Vector.Sparse) input;
             float[] weights = sparse.values().clone();
             for (int i = 0; i < weights.length; i++) {
-                long frequency = statistics
-                        .frequencies()
-                        .get(Arrays.binarySearch(indices, Integer.toUnsignedLong(sparse.indices()[i])));
-                weights[i] *= (float) StrictMath.log1p((statistics.points() - frequency + 0.5) / (frequency + 0.5));
+                weights[i] *= (float)
+                        statistics.idf(Arrays.binarySearch(indices, Integer.toUnsignedLong(sparse.indices()[i])));
             }
             return ValueRules.check(Vector.sparse(sparse.indices(), weights));
         });

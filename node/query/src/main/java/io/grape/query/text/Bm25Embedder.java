@@ -17,9 +17,6 @@ import org.apache.lucene.util.StringHelper;
  * Deterministic and thread-safe.
  */
 public final class Bm25Embedder {
-    /** Longest prefix that the prefix tokenizer yields, in characters. It bounds the work for one word. */
-    private static final int MAX_PREFIX_LENGTH = 256;
-
     private Bm25Embedder() {}
 
     /**
@@ -49,14 +46,8 @@ public final class Bm25Embedder {
         TextAnalyzer analyzer = TextAnalyzer.forBm25(analysis, tokens);
         // A map of counts would take ten times the heap for the million prefixes that a text can have.
         IntStream.Builder occurrences = IntStream.builder();
-        analyzer.anyDocumentToken(text, token -> {
+        analyzer.anyScoredToken(text, token -> {
             occurrences.add(indexOf(token));
-            if (analyzer.matchesPrefixes()) {
-                int longest = Math.min(MAX_PREFIX_LENGTH, token.codePointCount(0, token.length()) - 1);
-                for (int length = Math.max(1, analysis.minTokenLength()); length <= longest; length++) {
-                    occurrences.add(indexOf(token.substring(0, token.offsetByCodePoints(0, length))));
-                }
-            }
             return false;
         });
         int[] sorted = occurrences.build().toArray();

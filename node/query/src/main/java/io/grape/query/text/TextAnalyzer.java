@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.lucene.analysis.CharArraySet;
 import org.apache.lucene.analysis.CharacterUtils;
@@ -49,6 +50,9 @@ public final class TextAnalyzer {
 
     /** Bounds the heap for a query. Only the multilingual and code tokenizers can exceed it, because they need no separators. */
     private static final int MAX_QUERY_TOKENS = TextAnalysis.MAX_TEXT_LENGTH / 2;
+
+    /** Longest prefix that BM25 counts, in characters. It bounds the work for one word. */
+    private static final int MAX_PREFIX_LENGTH = 256;
 
     private final TextAnalysis options;
     private final boolean normalizesUnicode;
@@ -106,6 +110,17 @@ public final class TextAnalyzer {
     /** Tests the tokens of stored text in order, without collecting them, and returns whether one passed. */
     public boolean anyDocumentToken(String text, Predicate<String> test) {
         return anyToken(documents, text, Grams.CHARACTERS_AND_PAIRS, test);
+    }
+
+    /** Like {@link #anyDocumentToken}, for BM25, in which each prefix that the prefix tokenizer implies is a token. */
+    public boolean anyScoredToken(String text, Predicate<String> test) {
+        return anyDocumentToken(text, token -> test.test(token) || (matchesPrefixes() && anyPrefix(token, test)));
+    }
+
+    private boolean anyPrefix(String token, Predicate<String> test) {
+        int longest = Math.min(MAX_PREFIX_LENGTH, token.codePointCount(0, token.length()) - 1);
+        return IntStream.rangeClosed(Math.max(1, options.minTokenLength()), longest)
+                .anyMatch(length -> test.test(token.substring(0, token.offsetByCodePoints(0, length))));
     }
 
     /** Like {@link #anyDocumentToken}, but yields only the tokens that can be adjacent in a phrase. */
@@ -168,7 +183,7 @@ public final class TextAnalyzer {
     }
 
     /** Returns the tokens of a BM25 query, in no particular order. */
-    List<String> rankingTokens(String text) {
+    public List<String> rankingTokens(String text) {
         List<String> tokens = isCode() ? collect(documents, text, Grams.PAIRS) : queryTokens(text);
         if (isMultilingual()) {
             tokens.addAll(queryTokens(String.join(" ", SingleCharacterWords.find(text))));
