@@ -72,9 +72,13 @@ public record Grouping(int limit, int size, List<Object> keys) {
 
     /** Matches every point that has a key besides the given ones. May also match points with values of other types. */
     public static Filter hasOtherKey(PayloadPath path, Collection<Object> keys) {
-        return Filter.allOf(byType(keys).stream()
+        Filter hasUnlisted = Filter.allOf(byType(keys).stream()
                 .<Filter>map(values -> new Filter.MatchExcept(path, values))
                 .toList());
+        // An index makes that condition disregard the keys of another type than its own.
+        return keys.isEmpty()
+                ? hasUnlisted
+                : hasUnlisted.or(Filter.not(hasAnyKey(path, keys).or(new Filter.IsEmpty(path))));
     }
 
     /** Returns at least one list. A condition takes either strings or integers; sorting lets queries share its cached result. */

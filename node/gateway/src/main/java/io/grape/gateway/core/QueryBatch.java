@@ -35,9 +35,10 @@ public final class QueryBatch {
         Input mode = Input.of(body).get("on_error");
         failsEach = mode.is("fail_query");
         mode.require(failsEach || mode.is("fail_batch") || !mode.isPresent(), "fail_batch or fail_query");
-        for (JsonNode search : Input.of(body).get("searches").list(Input::node)) {
+        for (Input search : Input.of(body).get("searches").list(element -> element)) {
+            search.require(search.node().isObject(), "an object");
             try {
-                requests.add(decoder.apply(search));
+                requests.add(decoder.apply(search.node()));
             } catch (ModelException invalid) {
                 if (!failsEach) {
                     throw invalid;

@@ -31,6 +31,7 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -77,6 +78,19 @@ public final class CompiledFilter {
     /** Returns whether a condition matches an array that contains null. */
     public static boolean searchesArrays(Filter.IsNull condition, int featureVersion) {
         return condition.inArrays() || featureVersion >= FeatureVersion.V5;
+    }
+
+    /** Returns the type of the index that makes a condition disregard values of other types than its operands, or null. */
+    public static @Nullable IndexType limitingIndex(
+            Filter.MatchExcept condition, @Nullable PayloadPath path, CollectionSchema schema, int featureVersion) {
+        PayloadIndex index = path == null ? null : schema.indexes().get(path);
+        if (index == null || condition.values().isEmpty() || featureVersion < FeatureVersion.V5) {
+            return null;
+        }
+        boolean fits = condition.values().getFirst() instanceof String
+                ? index.type() == IndexType.KEYWORD || index.type() == IndexType.UUID
+                : index.type() == IndexType.INTEGER;
+        return fits ? index.type() : null;
     }
 
     /** Returns whether a live row matches. */
@@ -214,8 +228,15 @@ public final class CompiledFilter {
         return switch (field) {
             case Filter.Match match -> equalsAny(List.of(match.value()), rules);
             case Filter.MatchAny any -> equalsAny(any.values(), rules);
-            case Filter.MatchExcept except ->
-                anyElement(isOneOf(except.values(), rules).or(JsonNode::isNull).negate());
+            case Filter.MatchExcept except -> {
+                IndexType type = limitingIndex(except, scope.resolve(field.path()), schema, featureVersion);
+                Predicate<JsonNode> counts = switch (type) {
+                    case null -> value -> !value.isNull();
+                    case INTEGER -> value -> Scalars.key(value) instanceof Number;
+                    default -> JsonNode::isString;
+                };
+                yield anyElement(counts.and(isOneOf(except.values(), rules).negate()));
+            }
             case Filter.MatchPrefix prefix -> anyString(stored -> stored.startsWith(prefix.prefix()));
             case Filter.MatchSubstring match -> anyString(TextConditions.substring(match.substring()));
             case Filter.MatchText text -> text(text, scope);

@@ -44,7 +44,7 @@ final class ConditionLookup {
         return switch (condition) {
             case Filter.Match match -> anyOf(List.of(match.value()));
             case Filter.MatchAny any -> anyOf(any.values());
-            case Filter.MatchExcept except -> except(except.values());
+            case Filter.MatchExcept except -> except(except);
             case Filter.MatchPrefix prefix
             when field.hasKeywords() -> terms(List.of(prefix.prefix()), true).recheck(postings.flagged(Flag.RESPELLED));
             case Filter.MatchSubstring match
@@ -96,13 +96,21 @@ final class ConditionLookup {
     }
 
     /** For a row with exactly one value, this condition is the negation of {@link #anyOf}. */
-    private @Nullable Matches except(List<Object> values) throws IOException {
-        Matches listed = anyOf(values);
+    private @Nullable Matches except(Filter.MatchExcept condition) throws IOException {
+        Matches listed = anyOf(condition.values());
         if (listed == null) {
             return null;
         }
         RoaringBitmap nonEmpty = RoaringBitmap.andNot(view.indexedRows(), postings.flagged(Flag.EMPTY));
-        return listed.recheck(postings.flagged(Flag.NOT_SINGLE)).complementIn(nonEmpty);
+        Matches others = listed.recheck(postings.flagged(Flag.NOT_SINGLE)).complementIn(nonEmpty);
+        IndexType limiting =
+                CompiledFilter.limitingIndex(condition, condition.path(), view.schema(), view.featureVersion());
+        if (limiting == null) {
+            return others;
+        }
+        return limiting == field.type()
+                ? others.recheck(postings.flagged(Flag.MISSING))
+                : Matches.among(others.possible());
     }
 
     private Matches text(Filter.MatchText text) throws IOException {

@@ -40,6 +40,8 @@ class CompiledFilterTest {
             a != true | -; null; 1; false | true; [false,true]
             a in ('x', 'y') or a in () | "x"; ["z","y"] | "X"; []
             a except ('a') | ""; {}; ["a","b"]; 1; [["a"]] | -; null; []; [null]; "a"
+            a[].k except (1) | [{"k":2}]; [{"k":["x",2.0]}] | [{"k":"x"}]; [{"k":1.5}]; [{"k":[1,true]}]
+            a[].k except ('x') | [{"k":2}]; [{"k":"y"}] | [{"k":"x"}]
             a is empty | -; null; [] | [null]; ""; {}; 0
             a is null | null; [null]; [1,null] | -; []; [[null]]
             count(a) = 0 | -; null; [] | [null]; ""; {}

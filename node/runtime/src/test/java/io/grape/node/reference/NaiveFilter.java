@@ -50,7 +50,7 @@ record NaiveFilter(Map<String, IndexType> indexes, NaiveCollection.Stored point,
             case Filter.Match match -> elements.anyMatch(value -> isListed(value, List.of(match.value())));
             case Filter.MatchAny any -> elements.anyMatch(value -> isListed(value, any.values()));
             case Filter.MatchExcept except ->
-                elements.anyMatch(value -> value != null && !isListed(value, except.values()));
+                elements.anyMatch(value -> counts(value, except) && !isListed(value, except.values()));
             case Filter.MatchPrefix match ->
                 only(String.class, elements).anyMatch(text -> text.startsWith(match.prefix()));
             case Filter.MatchSubstring match ->
@@ -84,6 +84,20 @@ record NaiveFilter(Map<String, IndexType> indexes, NaiveCollection.Stored point,
                                 && new NaiveFilter(indexes, null, element, prefix + path + ".").test(nested.filter()));
             }
         };
+    }
+
+    private boolean counts(Object value, Filter.MatchExcept except) {
+        IndexType index = indexes.get(prefix + except.path());
+        Object operand = except.values().isEmpty() ? null : except.values().getFirst();
+        if (operand instanceof String && (index == IndexType.KEYWORD || index == IndexType.UUID)) {
+            return value instanceof String;
+        }
+        if (operand instanceof Number && index == IndexType.INTEGER) {
+            return value instanceof Number number
+                    && exact(number).stripTrailingZeros().scale() <= 0
+                    && exact(number).abs().doubleValue() < 0x1p64;
+        }
+        return value != null;
     }
 
     private static boolean isListed(Object value, List<Object> operands) {
