@@ -1,6 +1,7 @@
 package io.grape.model.stage;
 
-import io.grape.codecs.BackPressure;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.key.ShardKey;
 import io.grape.model.query.FacetCount;
 import io.grape.model.schema.Metric;
@@ -61,11 +62,20 @@ public sealed interface StageResult {
             return StrictMath.log1p((points - frequency + 0.5) / (frequency + 0.5));
         }
 
-        /** Adds the statistics of another group. Throws a retryable error if the groups analyzed the query differently. */
-        public Statistics plus(Statistics other) {
-            if (other.frequencies.size() != frequencies.size()) {
-                throw BackPressure.CATALOG_CHANGE.error("a text index was redefined during the query; retry it");
+        /**
+         * Throws {@code STALE_CATALOG}, on which a client repeats all rounds of its query, unless there are so many frequencies.
+         * Groups analyze a text differently while an index is redefined, or while they activate a feature version.
+         */
+        public void requireCount(int count) {
+            if (frequencies.size() != count) {
+                throw new GrapeException(
+                        ErrorCode.STALE_CATALOG, "the text analysis was redefined during the query; retry it");
             }
+        }
+
+        /** Adds the statistics of another group; see {@link #requireCount}. */
+        public Statistics plus(Statistics other) {
+            other.requireCount(frequencies.size());
             return new Statistics(
                     points + other.points,
                     IntStream.range(0, frequencies.size())

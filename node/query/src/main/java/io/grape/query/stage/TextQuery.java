@@ -1,6 +1,5 @@
 package io.grape.query.stage;
 
-import io.grape.codecs.BackPressure;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
@@ -52,9 +51,7 @@ final class TextQuery implements PreparedQuery {
 
     @Override
     public void applyIdf(StageResult.Statistics total) {
-        if (total.frequencies().size() != tokens.size() + 1) {
-            throw BackPressure.CATALOG_CHANGE.error("a text index was redefined during the query; retry it");
-        }
+        total.requireCount(tokens.size() + 1);
         statistics = total;
     }
 

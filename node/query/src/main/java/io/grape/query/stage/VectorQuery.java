@@ -73,8 +73,7 @@ final class VectorQuery implements PreparedQuery {
 
     private Vector embed(Vector.Text text) {
         Bm25Tokens tokens = Bm25Tokens.of(spec);
-        // Groups exchange one frequency per token, so all use only the old tokens while a node of release 0.4.0 may
-        // remain.
+        // Groups exchange one frequency per token, and a node of release 0.4.0 knows only the old tokens.
         return tokens == Bm25Tokens.LEGACY && context.searcher().featureVersion() >= FeatureVersion.V5
                 ? Bm25Embedder.query(text, Bm25Tokens.LEGACY, Bm25Tokens.QDRANT)
                 : Bm25Embedder.query(text, tokens);
@@ -115,7 +114,7 @@ final class VectorQuery implements PreparedQuery {
     @Override
     public void applyIdf(StageResult.Statistics statistics) {
         long[] indices = sparseIndices();
-        Checks.range("number of document frequencies", statistics.frequencies().size(), indices.length, indices.length);
+        statistics.requireCount(indices.length);
         inputs.replaceAll(input -> {
             Vector.Sparse sparse = (Vector.Sparse) input;
             float[] weights = sparse.values().clone();

@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Vector;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.Bm25Tokens;
+import io.grape.model.stage.StageResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
@@ -63,6 +67,16 @@ class QdrantTokensTest {
     void languageWhoseStopWordsAreMissingIsRejected(String language) {
         assertThatThrownBy(() -> text("a", Trees.object().put("language", language)))
                 .hasMessageContaining("not supported");
+    }
+
+    /** A client would resend the same frequencies after a retryable error, but starts again after this one. */
+    @Test
+    void groupsThatDisagreeOnTheTokensRestartTheQuery() {
+        var legacy = new StageResult.Statistics(1, List.of(1L));
+        var both = new StageResult.Statistics(1, List.of(1L, 0L));
+        assertThatThrownBy(() -> legacy.plus(both))
+                .isInstanceOfSatisfying(
+                        GrapeException.class, error -> assertThat(error.code()).isEqualTo(ErrorCode.STALE_CATALOG));
     }
 
     private static String tokens(Vector.Text text, Bm25Tokens kind) {
