@@ -23,6 +23,13 @@ updates:
     schedule:
       interval: weekly
 
+  - package-ecosystem: pip
+    directory: /integrations
+    schedule:
+      interval: weekly
+    allow:
+      - dependency-name: "qdrant-*"
+
   - package-ecosystem: github-actions
     directory: /
     schedule:

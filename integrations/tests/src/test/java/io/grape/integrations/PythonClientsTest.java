@@ -1,0 +1,55 @@
+package io.grape.integrations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the suites in {@code src/test/python} against one node and against three. */
+class PythonClientsTest {
+    private static final Path PYTHON = Path.of("../target/venv/bin/python");
+
+    @ParameterizedTest
+    @CsvSource({"members, 1", "client, 1", "client, 3", "langchain, 1", "langchain, 3", "llama_index, 1", "llama_index, 3", "haystack, 1", "haystack, 3", "differential, 1", "differential, 3"})
+    void suitePasses(String suite, int nodes) throws Exception {
+        ProcessCluster cluster = ProcessCluster.shared(nodes);
+        Map<String, String> environment = Map.of(
+                "GRAPE_URLS", cluster.httpUrl(1) + "," + cluster.httpUrl(nodes),
+                "GRAPE_GRPC_PORTS", cluster.grpcPort(1) + "," + cluster.grpcPort(nodes),
+                "HAYSTACK_TELEMETRY_ENABLED", "false");
+
+        assertThat(python(environment, "-m", "pytest", "-q", "--tb=short", "src/test/python/test_" + suite + ".py"))
+                .containsPattern("[1-9]\\d* passed");
+    }
+
+    /** The example continues the README's curl commands, and only its port is replaced. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void readmeExampleFindsTheMatchingBook(int nodes) throws Exception {
+        ProcessCluster cluster = ProcessCluster.shared(nodes);
+        String address = cluster.httpUrl(1).replace("http://", "");
+        String readme = Files.readString(Path.of("../../README.md")).replace("localhost:6333", address);
+        cluster.send(1, "DELETE", "/collections/novels", "");
+        Programs.run(Map.of(), "sh", "-ec", blockAt(readme, "curl "));
+        try {
+            assertThat(python(Map.of(), "-W", "error::UserWarning", "-c", blockAt(readme, "from qdrant_client"))).contains("Dune").doesNotContain("Emma");
+        } finally {
+            cluster.send(1, "DELETE", "/collections/novels", "");
+        }
+    }
+
+    private static String blockAt(String readme, String firstLine) {
+        int start = readme.indexOf("\n" + firstLine);
+        return readme.substring(start, readme.indexOf("```", start));
+    }
+
+    private static String python(Map<String, String> environment, String... arguments) throws Exception {
+        assertThat(PYTHON).as("integrations/run creates the environment").exists();
+        return Programs.run(environment, Stream.concat(Stream.of(PYTHON.toString(), "-B"), Stream.of(arguments)).toArray(String[]::new));
+    }
+}
