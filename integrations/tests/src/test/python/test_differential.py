@@ -10,6 +10,7 @@ import re
 from pathlib import Path
 
 import pytest
+
 from differential.engines import EdgeEngine, Rejected, RestEngine
 from differential.generator import ALL, Generator
 

@@ -12,7 +12,6 @@ from pathlib import Path
 
 import grpc
 import httpx
-import pytest
 from google.protobuf.descriptor_pool import DescriptorPool
 from grpc_reflection.v1alpha.proto_reflection_descriptor_database import ProtoReflectionDescriptorDatabase
 from pydantic import BaseModel
@@ -93,10 +92,10 @@ def find_models() -> dict:
         if is_model(annotation) and annotation not in found:
             found[annotation] = method, path, wrap
             for name, field in members_of(annotation).items():
-                inner = lambda value, name=name, model=annotation, wrap=wrap: wrap(example(model) | {name: value})  # noqa: E731
+                inner = lambda value, name=name, model=annotation, wrap=wrap: wrap(example(model) | {name: value})
                 queue.append((field.annotation, method, path, inner))
         elif origin in (list, dict):
-            inner = lambda value, origin=origin, wrap=wrap: wrap([value] if origin is list else {"a": value})  # noqa: E731
+            inner = lambda value, origin=origin, wrap=wrap: wrap([value] if origin is list else {"a": value})
             queue.appendleft((arguments[-1], method, path, inner))
         elif origin in (typing.Union, types.UnionType):
             queue.extendleft((variant, method, path, wrap) for variant in arguments)

@@ -133,7 +133,11 @@ class Generator:
                 return {"key": key, self.pick(["is_empty", "is_null"]): self.chance(0.7)}
             case 6:
                 return {"key": key, "values_count": {self.pick(["gt", "gte", "lt", "lte"]): self.random.randint(0, 2)}}
-        return {"key": key} | self.test(fields[key])
+        test = self.test(fields[key])
+        # Differences: "Indexes within `nested`", and Differences: "Tests of arrays of objects"
+        while not is_outermost and test.get("match", {}).keys() & {"except", "text"}:
+            test = self.test(fields[key])
+        return {"key": key} | test
 
     def test(self, kind: str) -> dict:
         operand = self.scalar(kind)

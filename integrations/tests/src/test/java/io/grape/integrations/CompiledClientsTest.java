@@ -19,7 +19,14 @@ class CompiledClientsTest {
     @ValueSource(ints = {1, 3})
     @Tag("slow")
     void rustClientFindsTheMatchingFilms(int nodes) throws Exception {
-        check(nodes, "cargo", "run", "-q", "--locked", "--manifest-path=src/test/rust/Cargo.toml", "--target-dir=target/rust");
+        check(
+                nodes,
+                "cargo",
+                "run",
+                "-q",
+                "--locked",
+                "--manifest-path=src/test/rust/Cargo.toml",
+                "--target-dir=target/rust");
     }
 
     private static void check(int nodes, String... command) throws Exception {

@@ -22,7 +22,8 @@ final class Programs {
 
     /** Returns the output of a program, and fails unless it exits with status 0. */
     static String run(Map<String, String> environment, String... command) throws IOException, InterruptedException {
-        Path log = Files.createTempFile(Path.of("target"), Path.of(command[0]).getFileName().toString(), ".log");
+        Path log = Files.createTempFile(
+                Path.of("target"), Path.of(command[0]).getFileName().toString(), ".log");
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().putAll(environment);

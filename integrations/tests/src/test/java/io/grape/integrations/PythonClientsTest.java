@@ -15,7 +15,19 @@ class PythonClientsTest {
     private static final Path PYTHON = Path.of("../target/venv/bin/python");
 
     @ParameterizedTest
-    @CsvSource({"members, 1", "client, 1", "client, 3", "langchain, 1", "langchain, 3", "llama_index, 1", "llama_index, 3", "haystack, 1", "haystack, 3", "differential, 1", "differential, 3"})
+    @CsvSource({
+        "members, 1",
+        "client, 1",
+        "client, 3",
+        "langchain, 1",
+        "langchain, 3",
+        "llama_index, 1",
+        "llama_index, 3",
+        "haystack, 1",
+        "haystack, 3",
+        "differential, 1",
+        "differential, 3"
+    })
     void suitePasses(String suite, int nodes) throws Exception {
         ProcessCluster cluster = ProcessCluster.shared(nodes);
         Map<String, String> environment = Map.of(
@@ -37,7 +49,9 @@ class PythonClientsTest {
         cluster.send(1, "DELETE", "/collections/novels", "");
         Programs.run(Map.of(), "sh", "-ec", blockAt(readme, "curl "));
         try {
-            assertThat(python(Map.of(), "-W", "error::UserWarning", "-c", blockAt(readme, "from qdrant_client"))).contains("Dune").doesNotContain("Emma");
+            assertThat(python(Map.of(), "-W", "error::UserWarning", "-c", blockAt(readme, "from qdrant_client")))
+                    .contains("Dune")
+                    .doesNotContain("Emma");
         } finally {
             cluster.send(1, "DELETE", "/collections/novels", "");
         }
@@ -50,6 +64,9 @@ class PythonClientsTest {
 
     private static String python(Map<String, String> environment, String... arguments) throws Exception {
         assertThat(PYTHON).as("integrations/run creates the environment").exists();
-        return Programs.run(environment, Stream.concat(Stream.of(PYTHON.toString(), "-B"), Stream.of(arguments)).toArray(String[]::new));
+        return Programs.run(
+                environment,
+                Stream.concat(Stream.of(PYTHON.toString(), "-B"), Stream.of(arguments))
+                        .toArray(String[]::new));
     }
 }

@@ -82,8 +82,8 @@ public final class CompiledFilter {
 
     /** Returns the type of the index that makes a condition disregard values of other types than its operands, or null. */
     public static @Nullable IndexType limitingIndex(
-            Filter.MatchExcept condition, @Nullable PayloadPath path, CollectionSchema schema, int featureVersion) {
-        PayloadIndex index = path == null ? null : schema.indexes().get(path);
+            Filter.MatchExcept condition, CollectionSchema schema, int featureVersion) {
+        PayloadIndex index = schema.indexes().get(condition.path());
         if (index == null || condition.values().isEmpty() || featureVersion < FeatureVersion.V5) {
             return null;
         }
@@ -229,7 +229,7 @@ public final class CompiledFilter {
             case Filter.Match match -> equalsAny(List.of(match.value()), rules);
             case Filter.MatchAny any -> equalsAny(any.values(), rules);
             case Filter.MatchExcept except -> {
-                IndexType type = limitingIndex(except, scope.resolve(field.path()), schema, featureVersion);
+                IndexType type = scope.isRoot() ? limitingIndex(except, schema, featureVersion) : null;
                 Predicate<JsonNode> counts = switch (type) {
                     case null -> value -> !value.isNull();
                     case INTEGER -> value -> Scalars.key(value) instanceof Number;

@@ -103,8 +103,7 @@ final class ConditionLookup {
         }
         RoaringBitmap nonEmpty = RoaringBitmap.andNot(view.indexedRows(), postings.flagged(Flag.EMPTY));
         Matches others = listed.recheck(postings.flagged(Flag.NOT_SINGLE)).complementIn(nonEmpty);
-        IndexType limiting =
-                CompiledFilter.limitingIndex(condition, condition.path(), view.schema(), view.featureVersion());
+        IndexType limiting = CompiledFilter.limitingIndex(condition, view.schema(), view.featureVersion());
         if (limiting == null) {
             return others;
         }

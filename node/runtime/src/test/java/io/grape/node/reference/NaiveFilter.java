@@ -87,7 +87,7 @@ record NaiveFilter(Map<String, IndexType> indexes, NaiveCollection.Stored point,
     }
 
     private boolean counts(Object value, Filter.MatchExcept except) {
-        IndexType index = indexes.get(prefix + except.path());
+        IndexType index = prefix.isEmpty() ? indexes.get(except.path().toString()) : null;
         Object operand = except.values().isEmpty() ? null : except.values().getFirst();
         if (operand instanceof String && (index == IndexType.KEYWORD || index == IndexType.UUID)) {
             return value instanceof String;
