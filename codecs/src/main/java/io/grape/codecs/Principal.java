@@ -75,7 +75,7 @@ public record Principal(
     /** Returns whether the scope includes a collection. As in Qdrant, a token may name it by an alias; a key may not. */
     @HotPath
     public boolean mayAccess(String collection, List<String> aliases) {
-        return token != null && isScoped() ? token.grantOn(collection, aliases) != null : mayAccess(collection);
+        return (token != null && isScoped()) ? token.grantOn(collection, aliases) != null : mayAccess(collection);
     }
 
     /** Returns whether the caller may send a type of request, on some collection. */

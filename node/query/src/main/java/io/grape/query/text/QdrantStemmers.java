@@ -38,11 +38,12 @@ final class QdrantStemmers {
         String name = Character.toUpperCase(language.charAt(0)) + language.substring(1);
         SnowballStemmer stemmer;
         try {
-            stemmer = (SnowballStemmer) Class.forName("org.tartarus.snowball.ext." + name + "Stemmer")
+            stemmer = Class.forName("org.tartarus.snowball.ext." + name + "Stemmer")
+                    .asSubclass(SnowballStemmer.class)
                     .getConstructor()
                     .newInstance();
         } catch (ReflectiveOperationException ex) {
-            throw new AssertionError(ex);
+            throw new LinkageError("Lucene has no stemmer for " + language, ex);
         }
         return word -> {
             stemmer.setCurrent(word);

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,8 +98,8 @@ public final class KeyAuthenticator implements Authenticator {
                     key.name(),
                     existing != null && existing.hasSameKey(key) ? existing : new Entry(key, key.principal()));
         }
-        List<SigningSecret> secrets =
-                Stream.ofNullable(KeyFile.readSecret(file)).toList();
+        SigningSecret secret = KeyFile.readSecret(file);
+        List<SigningSecret> secrets = secret == null ? List.of() : List.of(secret);
         long digest = byName.values().stream()
                 .mapToLong(entry -> entry.key().digest())
                 .sum();

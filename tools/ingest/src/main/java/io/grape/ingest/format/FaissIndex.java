@@ -76,7 +76,7 @@ final class FaissIndex {
 
     private static Header header(OpenFile file, InputStream in) throws IOException {
         ByteBuffer bytes = BinaryArrays.header(file, in, HEADER_BYTES);
-        String type = new String(bytes.array(), 0, 4, StandardCharsets.ISO_8859_1);
+        String type = StandardCharsets.ISO_8859_1.decode(bytes.slice(0, 4)).toString();
         if (!FLAT.contains(type) && !ID_MAPS.contains(type)) {
             throw unsupportedType(file, type);
         }
