@@ -57,6 +57,24 @@ class PythonClientsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"tutorial.md, 1.0 castle", "how-to/switch-from-qdrant.md, glove 2 2"})
+    void exampleOfAGuideRuns(String guide, String expected) throws Exception {
+        ProcessCluster cluster = ProcessCluster.shared(1);
+        String text = Files.readString(Path.of("../../docs", guide))
+                .replaceAll("http://localhost:[67]333", cluster.httpUrl(1));
+        cluster.send(1, "PUT", "/collections/glove", "{\"vectors\": {\"size\": 1, \"distance\": \"Dot\"}}");
+        try {
+            cluster.send(1, "PUT", "/collections/glove/points", """
+                    {"points": [{"id": 640, "vector": [1]}, {"id": 1, "vector": [1], "payload": {"text": "castle"}}]}""");
+
+            assertThat(python(Map.of(), "-c", blockAt(text, "from qdrant_client")))
+                    .contains(expected);
+        } finally {
+            cluster.send(1, "DELETE", "/collections/glove", "");
+        }
+    }
+
     private static String blockAt(String readme, String firstLine) {
         int start = readme.indexOf("\n" + firstLine);
         return readme.substring(start, readme.indexOf("```", start));

@@ -153,6 +153,11 @@ public final class KeyFile {
         }
         String text = new Dump(DumpSettings.builder().build()).dumpToString(document);
         Path target = Files.exists(file) ? file.toRealPath() : file;
+        if (secret != null) {
+            PrivateFiles.report(target, warning -> {
+                throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "cannot store a signing secret: " + warning);
+            });
+        }
         DurableFile.syncDirectory(PrivateFiles.replace(target, text).resolveSibling(""));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
+import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
@@ -188,6 +189,15 @@ class ApiKeyTest {
         Path file = Files.writeString(directory.resolve("keys.yaml"), "keys:\n- {hash: c0ffee: }}");
 
         assertThatThrownBy(() -> KeyFile.read(file)).hasMessageEndingWith("invalid YAML in line 2");
+    }
+
+    @Test
+    void signingSecretIsNotWrittenToAnOpenFile() throws IOException {
+        Path file = PrivateFiles.publish(directory.resolve("keys.yaml"), "keys: []");
+
+        assertThatThrownBy(() -> KeyFile.write(file, List.of(), new SigningSecret("text")))
+                .hasMessageContaining("chmod");
+        assertThat(file).hasContent("keys: []");
     }
 
     @Test
