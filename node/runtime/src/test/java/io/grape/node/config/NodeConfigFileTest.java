@@ -97,7 +97,7 @@ class NodeConfigFileTest {
                     threads: {processors: {index: 1}}                        | threads.processors: 'index' is not one of [pipeline, sync, apply, query]
                     threads: {processors: {apply: -1}}                       | -1 is not a valid CPU number
                     threads: {processors: {apply: any}}                      | any is not a valid CPU number
-                    limits: {max-k: 0}                                       | limits
+                    limits: {max-k: -1}                                      | limits
                     http: {enabled: maybe}                                   | http.enabled: 'maybe' is not true or false
                     http: {port: 70000}                                      | http.port
                     tls: {certificate: x}                                    | must be set together

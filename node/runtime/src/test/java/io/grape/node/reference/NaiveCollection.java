@@ -149,7 +149,9 @@ final class NaiveCollection {
         VectorSpec spec = specs.get(name);
         var query = NaiveVectors.rows(vector);
         if (spec.idf()) {
-            var all = select(Filter.hasVector(name));
+            var all = select(Filter.hasVector(name)).stream()
+                    .filter(point -> !point.vectors().get(name).getFirst().isEmpty())
+                    .toList();
             query.getFirst().replaceAll((index, weight) -> {
                 long n = all.stream()
                         .filter(point -> point.vectors().get(name).getFirst().containsKey(index))
