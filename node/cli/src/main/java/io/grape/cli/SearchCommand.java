@@ -13,7 +13,6 @@ import io.grape.model.json.Trees;
 import io.grape.model.key.KeyedId;
 import io.grape.model.query.Hit;
 import io.grape.model.query.PayloadSelector;
-import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
@@ -68,8 +67,7 @@ final class SearchCommand extends PointsCommand {
     @Option(
             names = "--text-options",
             paramLabel = "JSON",
-            description =
-                    "BM25 options with which the texts were stored, such as {\"tokenizer\": \"multilingual\"}. For a text index, only k and b")
+            description = "BM25 options with which the texts were stored, such as {\"tokenizer\": \"multilingual\"}")
     private @Nullable String textOptions;
 
     @Option(names = "-k", defaultValue = "10", description = "Number of results. Default: ${DEFAULT-VALUE}")
@@ -178,8 +176,8 @@ final class SearchCommand extends PointsCommand {
         if (target.text != null
                 && schema.findColumn(source) == null
                 && !scoringFields(schema).isEmpty()) {
-            rules.noEffectIf(true, "on a text index", "--ef");
-            return QueryRequest.of(textQuery(target.text)).using(source);
+            rules.noEffectIf(true, "on a text index", "--ef", "--text-options");
+            return QueryRequest.fullText(source, target.text);
         }
         VectorColumn column = schema.column(source);
         rules.noEffectIf(column.spec().kind() != VectorSpec.Kind.DENSE, "on sparse and multi-vectors", "--ef");
@@ -208,17 +206,6 @@ final class SearchCommand extends PointsCommand {
                 .filter(index -> index.getValue().scoring())
                 .map(index -> index.getKey().toString())
                 .toList();
-    }
-
-    private Query.Text textQuery(String text) {
-        return JsonArguments.one("--text-options", Objects.requireNonNullElse(textOptions, "{}"), given -> {
-            Input in = Input.of(given);
-            in.allowOnly("k", "b");
-            return new Query.Text(
-                    text,
-                    in.get("k").or(Query.Text.DEFAULT_K, Input::float32),
-                    in.get("b").or(Query.Text.DEFAULT_B, Input::float32));
-        });
     }
 
     /** Returns null, after printing the reason, if {@code --id} has no stored vector. */

@@ -104,7 +104,7 @@ class DataCommandsTest {
         assertThat(run("collection describe code"))
                 .contains("'nested':'o','scoring':{'type':'bm25'}", "'tokenizer':'code'");
         assertThat(ids("search -c code --text URL")).containsExactly("2", "1");
-        assertThat(ids("search -c code --text URL --using o[].t --text-options {'b':0}"))
+        assertThat(ids("query -c code {'using':'o[].t','query':{'text':{'query':'URL','scoring':{'bm25':{'b':0}}}}}"))
                 .containsExactly("1", "2");
         assertThat(ids("search -c code --text URL --where `o[].t contains substring 'eU'`"))
                 .containsExactly("1");

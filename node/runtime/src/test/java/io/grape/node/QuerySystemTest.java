@@ -257,7 +257,7 @@ class QuerySystemTest {
                         group.hits().stream().map(hit -> hit.id().number()).toList())
                 .containsExactly(List.of(1L), List.of(0L, 2L));
         assertThatThrownBy(() -> assertTextHits(query.using("plain"))).hasMessageContaining("with scoring");
-        assertThatThrownBy(() -> assertTextHits(query.using(""))).hasMessageContaining("set 'using'");
+        assertThatThrownBy(() -> assertTextHits(query.using(""))).hasMessageContaining("'using' is");
     }
 
     private static void assertTextHits(QueryRequest request, double... expected) {

@@ -6,6 +6,7 @@ import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.model.Point;
+import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.QueryRequest;
@@ -14,12 +15,15 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorSpec;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
 import io.grape.platform.testing.Wait;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -107,6 +111,13 @@ final class UpgradeLoad implements AutoCloseable {
                 Point.of(2 * round, new float[] {1, round}, Map.of("text", "Straße nach İzmir " + round)),
                 Point.of(2 * round + 1, new float[] {1, 0}, Map.of("until", "2000-01-01T00:00:00Z")));
         assertThat(points.count(Filter.field("text").text("nach")).points()).isEqualTo(round + 1);
+        // Both conditions change their meaning at the activation, and all replicas must change the same points.
+        PointId id = PointId.of(2 * round);
+        points.update(Update.setPayload(Selector.ids(List.of(id)), Map.of("tags", Arrays.asList("Reddish", null))));
+        Filter changing = Filter.field("tags")
+                .text("Red")
+                .or(Filter.not(Filter.field("tags").isNull()));
+        points.update(Update.setPayload(Selector.where(Filter.hasId(List.of(id)).and(changing)), Map.of("old", true)));
     }
 
     /** The releases stem "adding" differently, and the groups must agree on the tokens of a query. */

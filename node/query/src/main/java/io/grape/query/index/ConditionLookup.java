@@ -30,7 +30,11 @@ final class ConditionLookup {
     @Nullable
     Matches find(Filter.OnField condition) throws IOException {
         // The cache must keep the meanings of different feature versions apart.
-        return view.cached(field.name() + view.featureVersion(), condition, () -> findUncached(condition));
+        List<RoaringBitmap> bounds = view.cached(null, field.name() + view.featureVersion(), condition, () -> {
+            Matches matches = findUncached(condition);
+            return matches == null ? List.of() : List.of(matches.certain(), matches.possible());
+        });
+        return bounds.isEmpty() ? null : new Matches(bounds.getFirst(), bounds.getLast());
     }
 
     @Nullable

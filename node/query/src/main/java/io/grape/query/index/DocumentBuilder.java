@@ -135,7 +135,10 @@ final class DocumentBuilder {
                     || (field.type() == IndexType.UUID && element.isString() && value == null);
         }
         recheck |= distinct.size() > remainingValues
-                || !(field.scoring() ? addCounts(field, payload) : addDistinct(field, distinct));
+                || !switch (field.type()) {
+                    case TEXT -> field.scoring() ? addCounts(field, payload) : addTokens(field, distinct);
+                    default -> addValues(field, distinct);
+                };
         addFlag(field.name(), Flag.RECHECK, recheck);
         addFlag(field.name(), Flag.RESPELLED, respelled);
         addFlag(field.name(), Flag.MISSING, distinct.isEmpty());
@@ -147,10 +150,6 @@ final class DocumentBuilder {
         addFlag(field.name(), Flag.NULL, FieldValues.any(values, JsonNode::isNull));
         addFlag(field.name(), Flag.CONTAINS_NULL, nulls > 0);
         addFlag(field.name(), Flag.NOT_SINGLE, elements.size() - nulls != 1);
-    }
-
-    private boolean addDistinct(IndexedField field, Set<Object> values) {
-        return field.type() == IndexType.TEXT ? addTokens(field, values) : addValues(field, values);
     }
 
     /** Returns false if a value had to be omitted. */

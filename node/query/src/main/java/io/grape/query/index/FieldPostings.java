@@ -1,6 +1,7 @@
 package io.grape.query.index;
 
 import io.grape.model.GeoPoint;
+import io.grape.model.filter.Filter;
 import io.grape.query.filter.GeoShape;
 import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
@@ -35,13 +36,13 @@ record FieldPostings(IndexView view, String name) {
 
     RoaringBitmap flagged(Flag flag) throws IOException {
         FieldPostings flags = new FieldPostings(view, Flag.FIELD);
-        return view.cached(null, name + flag, () -> List.of(flags.terms(List.of(flag.term(name)), false)))
+        return view.cached(null, name + flag, Filter.all(), () -> List.of(flags.terms(List.of(flag.term(name)), false)))
                 .getFirst();
     }
 
     /** Returns the rows with each of the 64 {@linkplain ScoredField#bitTerm bits}. */
     List<RoaringBitmap> bits() throws IOException {
-        return view.cached(null, name, () -> {
+        return view.cached(null, name, Filter.all(), () -> {
             List<RoaringBitmap> bits = new ArrayList<>();
             for (int bit = 0; bit < Long.SIZE; bit++) {
                 bits.add(terms(List.of(ScoredField.bitTerm(bit)), false));
@@ -53,12 +54,14 @@ record FieldPostings(IndexView view, String name) {
     /** Returns the rows without a point in any of the given parts of this field. Reads the points of a segment only once. */
     RoaringBitmap withoutPoints(List<String> parts) throws IOException {
         Search search = (segment, docs) -> {
-            RoaringBitmap found = view.cached(segment, name, () -> List.of(docsWithoutPoints(segment, parts)))
+            RoaringBitmap found = view.cached(
+                            segment, name, Filter.all(), () -> List.of(docsWithoutPoints(segment, parts)))
                     .getFirst();
             DocIdSetBuilder.BulkAdder adder = docs.grow(found.getCardinality());
             found.forEach((int doc) -> adder.add(doc));
         };
-        return view.cached(null, name, () -> List.of(collect(search))).getFirst();
+        return view.cached(null, name, Filter.all(), () -> List.of(collect(search)))
+                .getFirst();
     }
 
     private RoaringBitmap docsWithoutPoints(IndexSegment segment, List<String> parts) throws IOException {

@@ -43,16 +43,9 @@ final class IndexView {
         this.cache = cache;
     }
 
-    /** Computes a result from the index. */
-    @FunctionalInterface
-    interface Lookup {
-        @Nullable
-        Matches run() throws IOException;
-    }
-
     /** Computes bitmaps from the index, which must not be modified afterwards. */
     @FunctionalInterface
-    interface BitmapLookup {
+    interface Lookup {
         List<RoaringBitmap> run() throws IOException;
     }
 
@@ -156,32 +149,19 @@ final class IndexView {
         }
     }
 
-    /** Returns the cached result of a lookup that depends only on the snapshot, the name and the condition. */
-    @Nullable
-    Matches cached(String name, Filter condition, Lookup lookup) throws IOException {
-        Object scope = List.of(Objects.requireNonNull(snapshot).cacheKey(), name);
-        if (cache.get(scope, condition) instanceof Matches known) {
-            return known;
-        }
-        Matches matches = lookup.run();
-        if (matches != null) {
-            cache.put(scope, condition, matches, matches.sizeBytes());
-        }
-        return matches;
-    }
-
-    /** Returns the cached result of a lookup that depends only on the name and on one segment's documents, or else the snapshot. */
-    List<RoaringBitmap> cached(@Nullable IndexSegment segment, String name, BitmapLookup lookup) throws IOException {
+    /** Returns the cached result of a lookup that depends only on the name, the condition and the segment, or else the snapshot. */
+    List<RoaringBitmap> cached(@Nullable IndexSegment segment, String name, Filter condition, Lookup lookup)
+            throws IOException {
         Object source = segment == null
                 ? Objects.requireNonNull(snapshot).cacheKey()
                 : segment.reader().getCoreCacheHelper().getKey();
-        if (cache.get(List.of(source, name), Filter.all()) instanceof Bitmaps known) {
+        if (cache.get(List.of(source, name), condition) instanceof Bitmaps known) {
             return known.all();
         }
         List<RoaringBitmap> bitmaps = lookup.run();
         long bytes =
                 bitmaps.stream().mapToLong(RoaringBitmap::getLongSizeInBytes).sum();
-        cache.put(List.of(source, name), Filter.all(), new Bitmaps(bitmaps), bytes);
+        cache.put(List.of(source, name), condition, new Bitmaps(bitmaps), bytes);
         return bitmaps;
     }
 }

@@ -4,7 +4,6 @@ import io.grape.model.PayloadPath;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.key.StoredIds;
-import io.grape.model.stage.StageResult;
 import io.grape.query.filter.CompiledFilter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Answers filters, facets, ordering, and sparse vector and text searches on the {@link VisibleRows} of one store view. Results
+ * Answers filters, facets, ordering and sparse vector searches on the {@link VisibleRows} of one store view. Results
  * are exact and do not depend on the state of the index. If the index turns out to be damaged, the searcher reports
  * that and reads the rows instead. Not thread-safe.
  */
@@ -46,7 +45,7 @@ public final class PayloadSearcher implements AutoCloseable {
     }
 
     @FunctionalInterface
-    private interface Read<T> {
+    interface Read<T> {
         T run() throws IOException;
     }
 
@@ -183,21 +182,6 @@ public final class PayloadSearcher implements AutoCloseable {
         return read(() -> new SparseSearch(source.view, columnId).statistics(indices, rows));
     }
 
-    /** Returns the k selected rows with the highest BM25 scores, with ties by ascending id. Each has a token of the query. */
-    public List<ScoredRow> textTopK(
-            QueryTokens query, StageResult.Statistics statistics, int k, RowSelection selection) {
-        return read(() -> new TextSearch(source.view, query).topK(statistics, k, selection));
-    }
-
-    /** Returns the statistics for {@link #textTopK} of the visible points that match {@code corpus}. */
-    public StageResult.Statistics textStatistics(QueryTokens query, Filter corpus) {
-        if (corpus.isAll()) {
-            return read(() -> new TextSearch(source.view, query).statistics(visible));
-        }
-        RoaringBitmap rows = select(corpus).rows();
-        return read(() -> new TextSearch(source.view, query).statistics(rows));
-    }
-
     /**
      * Counts the visible points that have a value of the indexed type. While indexing is far behind, the count covers only
      * the points indexed so far. It is 0 if the schema has no index on the path.
@@ -273,7 +257,12 @@ public final class PayloadSearcher implements AutoCloseable {
                 .put(cacheScope(), filter, new Result(sequence, definitions, rows, indexes), rows.getLongSizeInBytes());
     }
 
-    private <T> T read(Read<T> read) {
+    /** Returns the current view, which loses its index if a {@link #read} finds damage. */
+    IndexView view() {
+        return source.view;
+    }
+
+    <T> T read(Read<T> read) {
         try {
             return read.run();
         } catch (IOException ex) {

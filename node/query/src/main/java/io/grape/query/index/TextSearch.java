@@ -1,26 +1,35 @@
 package io.grape.query.index;
 
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import io.grape.model.PayloadPath;
+import io.grape.model.filter.Filter;
 import io.grape.model.query.Query;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.schema.PayloadIndex;
 import io.grape.model.stage.StageResult;
 import io.grape.query.filter.PayloadReader;
+import io.grape.query.text.TextAnalyzer;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
-import java.util.stream.IntStream;
+import java.util.function.UnaryOperator;
 import org.apache.lucene.index.FreqAndNormBuffer;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.TermState;
 import org.apache.lucene.index.TermsEnum;
-import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
@@ -31,17 +40,28 @@ import tools.jackson.databind.JsonNode;
  * Exact BM25 search of a {@link ScoredField}. A score is the sum of the tokens' shares as doubles in their order, rounded to a
  * float. It depends neither on indexing progress nor on pruning. Not thread-safe.
  */
-final class TextSearch {
+public final class TextSearch implements PreparedQuery {
     /** The documents of a smaller share of the rows are faster to look up in the postings than to come across. */
     private static final int FEW_DIVISOR = 256;
 
     /** Cost of analyzing one stored token, in the units of a work meter. */
     private static final int TOKEN_COST = 2048;
 
-    private final IndexView view;
-    private final QueryTokens query;
+    private final PayloadSearcher searcher;
+    private final Query.Text query;
+    private final Filter corpus;
     private final IndexedField field;
+    private final TextAnalyzer analyzer;
     private final PayloadReader payloads;
+
+    /** Distinct and in ascending order. */
+    private final List<String> tokens;
+
+    /** Where the tokens are in a segment's dictionary, or null for absent ones. It spares the search a second lookup. */
+    private final Map<IndexSegment, @Nullable TermState[]> termStates = new HashMap<>();
+
+    private double[] weights = {};
+    private Saturation saturation = new Saturation(0, 0);
 
     /** Receives the term of the token at a position of the query. */
     @FunctionalInterface
@@ -75,25 +95,67 @@ final class TextSearch {
         }
     }
 
-    TextSearch(IndexView view, QueryTokens query) {
-        this.view = view.field(query.field.path()) == null ? view.withoutIndex() : view;
-        this.query = query;
-        this.field = query.field;
-        this.payloads = new PayloadReader().require(field.path());
+    /** Prepares a request whose query is a {@link Query.Text}; throws {@link ModelException} if it does not fit the schema. */
+    public TextSearch(PayloadSearcher searcher, QueryRequest request) {
+        PayloadPath path = request.using().isEmpty() ? null : PayloadPath.parse(request.using());
+        PayloadIndex index =
+                path == null ? null : searcher.view().schema().indexes().get(path);
+        if (path == null || index == null || !index.scoring()) {
+            throw ModelException.badRequest("'using' is " + Checks.quote(request.using())
+                    + ", but a text query needs a field that has a text index with scoring; name or create one,"
+                    + " or add a model to search a sparse vector");
+        }
+        this.searcher = searcher;
+        this.query = (Query.Text) request.query();
+        this.corpus = Objects.requireNonNullElse(request.idfCorpus(), Filter.all());
+        this.field = IndexedField.of(path, index);
+        this.analyzer = new TextAnalyzer(index.analysis());
+        this.payloads = new PayloadReader().require(path);
+        this.tokens = List.copyOf(new TreeSet<>(analyzer.rankingTokens(query.text())));
     }
 
-    StageResult.Statistics statistics(VisibleRows visible) throws IOException {
-        return count(visible.retain(view.currentRows()), visible.retain(view.staleRows()), visible.isEveryPoint());
+    @Override
+    public boolean needsStatistics() {
+        return true;
     }
 
-    /** Counts within the given live rows. */
-    StageResult.Statistics statistics(RoaringBitmap rows) throws IOException {
-        return count(RoaringBitmap.andNot(rows, view.staleRows()), RoaringBitmap.and(rows, view.staleRows()), false);
+    @Override
+    public StageResult.Statistics localStatistics() {
+        VisibleRows visible = searcher.visible();
+        RoaringBitmap matches = corpus.isAll() ? null : searcher.select(corpus).rows();
+        UnaryOperator<RoaringBitmap> retain =
+                matches == null ? visible::retain : rows -> RoaringBitmap.and(rows, matches);
+        boolean isEveryPoint = matches == null && visible.isEveryPoint();
+        return searcher.read(() -> count(view(), retain, isEveryPoint));
     }
 
-    private StageResult.Statistics count(RoaringBitmap current, RoaringBitmap stale, boolean isEveryPoint)
+    /** Without any document in the corpus, every length counts as average. */
+    @Override
+    public void applyIdf(StageResult.Statistics statistics) {
+        statistics.requireCount(tokens.size() + 1);
+        double k = query.k();
+        long totalLength = statistics.frequencies().getLast();
+        weights = new double[tokens.size()];
+        Arrays.setAll(weights, position -> statistics.idf(position) * (k + 1));
+        saturation = totalLength <= 0
+                ? new Saturation(k, 0)
+                : new Saturation(k * (1.0 - query.b()), k * query.b() * statistics.points() / totalLength);
+    }
+
+    /** Returns the k selected rows with the highest scores, with ties by ascending id. Each has a token of the query. */
+    public List<ScoredRow> topK(int k, RowSelection selection) {
+        return tokens.isEmpty() ? List.of() : searcher.read(() -> search(view(), k, selection));
+    }
+
+    private IndexView view() {
+        return searcher.view().field(field.path()) == null ? searcher.view().withoutIndex() : searcher.view();
+    }
+
+    private StageResult.Statistics count(IndexView view, UnaryOperator<RoaringBitmap> retain, boolean isEveryPoint)
             throws IOException {
-        int totalLength = query.size();
+        RoaringBitmap current = retain.apply(view.currentRows());
+        RoaringBitmap stale = retain.apply(view.staleRows());
+        int totalLength = tokens.size();
         int documents = totalLength + 1;
         long[] sums = new long[documents + 1];
         if (!current.isEmpty()) {
@@ -104,9 +166,9 @@ final class TextSearch {
                         : RoaringBitmap.andCardinality(bits.get(bit), current);
                 sums[bit < Integer.SIZE ? totalLength : documents] += rows << (bit % Integer.SIZE);
             }
-            countFrequencies(current, isEveryPoint, sums);
+            countFrequencies(view, current, isEveryPoint, sums);
         }
-        RoaringBitmap unindexed = RoaringBitmap.or(stale, RoaringBitmap.and(current, rowsWithoutPostings()));
+        RoaringBitmap unindexed = RoaringBitmap.or(stale, RoaringBitmap.and(current, rowsWithoutPostings(view)));
         view.forEachLive(
                 unindexed,
                 Row.PAYLOAD,
@@ -119,67 +181,52 @@ final class TextSearch {
                 sums[documents], Arrays.stream(sums, 0, documents).boxed().toList());
     }
 
-    private void countFrequencies(RoaringBitmap rows, boolean isEveryPoint, long[] frequencies) throws IOException {
+    private void countFrequencies(IndexView view, RoaringBitmap rows, boolean isEveryPoint, long[] frequencies)
+            throws IOException {
         String name = field.isNested() ? ScoredField.objectsName(field) : field.name();
         RoaringBitmap outdated = RoaringBitmap.and(view.indexedRows(), view.staleRows());
-        boolean areFew = areFew(rows);
         for (IndexSegment segment : view.segments()) {
             TermAction add;
-            if (areFew) {
-                int[] docs = segment.docsOf(rows);
-                add = (position, term) -> frequencies[position] += countAmong(term, segment, docs);
-            } else if (field.isNested()) {
-                add = (position, term) -> frequencies[position] += countObjects(term, segment, rows);
-            } else if (isEveryPoint) {
+            if (isEveryPoint && !field.isNested()) {
                 FixedBitSet docs = segment.liveDocsExcept(outdated);
                 add = (position, term) -> frequencies[position] +=
                         docs == null ? term.docFreq() : segment.countDocs(term, docs, view.meter());
             } else {
-                add = (position, term) -> frequencies[position] += segment.count(term, rows, view.meter());
+                int[] docs = areFew(view, rows) ? segment.docsOf(rows) : null;
+                add = (position, term) -> frequencies[position] += countDocuments(term, segment, rows, docs);
             }
             forEachTerm(segment, name, add);
         }
     }
 
-    private long countAmong(TermsEnum term, IndexSegment segment, int[] docs) throws IOException {
-        view.meter().charge((long) docs.length * IndexSegment.DOCUMENT_COST);
+    /** Counts within the given rows. If their documents are given too, it skips the other postings. */
+    private long countDocuments(TermsEnum term, IndexSegment segment, RoaringBitmap rows, int @Nullable [] docs)
+            throws IOException {
+        if (segment.isWithin(rows)) {
+            return field.isNested() ? term.totalTermFreq() : term.docFreq();
+        }
+        int steps = docs == null ? term.docFreq() : docs.length;
+        searcher.view().meter().charge((long) steps * IndexSegment.DOCUMENT_COST);
         PostingsEnum postings = term.postings(null, field.isNested() ? PostingsEnum.FREQS : PostingsEnum.NONE);
         IndexSegment.RowLookup lookup = segment.rowLookup();
         long count = 0;
-        for (int doc : docs) {
-            if ((postings.docID() < doc ? postings.advance(doc) : postings.docID()) == doc
-                    && lookup.row(doc) != StoreView.NO_ROW) {
+        for (int i = 0; i < steps; i++) {
+            int doc = docs == null ? postings.nextDoc() : docs[i];
+            boolean hasToken = (postings.docID() < doc ? postings.advance(doc) : postings.docID()) == doc;
+            int row = hasToken ? lookup.row(doc) : StoreView.NO_ROW;
+            if (row != StoreView.NO_ROW && rows.contains(row)) {
                 count += field.isNested() ? postings.freq() : 1;
             }
         }
         return count;
     }
 
-    private long countObjects(TermsEnum term, IndexSegment segment, RoaringBitmap rows) throws IOException {
-        if (segment.isWithin(rows)) {
-            return term.totalTermFreq();
-        }
-        view.meter().charge((long) term.docFreq() * IndexSegment.DOCUMENT_COST);
-        PostingsEnum postings = term.postings(null, PostingsEnum.FREQS);
-        IndexSegment.RowLookup lookup = segment.rowLookup();
-        long count = 0;
-        while (postings.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-            int row = lookup.row(postings.docID());
-            count += row != StoreView.NO_ROW && rows.contains(row) ? postings.freq() : 0;
-        }
-        return count;
-    }
-
-    List<ScoredRow> topK(StageResult.Statistics statistics, int k, RowSelection selection) throws IOException {
-        double[] weights = IntStream.range(0, query.size())
-                .mapToDouble(position -> statistics.idf(position) * (query.query.k() + 1.0))
-                .toArray();
-        Saturation saturation = saturation(query.query, statistics);
+    private List<ScoredRow> search(IndexView view, int k, RowSelection selection) throws IOException {
         TopScores top = new TopScores(view, k, selection);
-        IntConsumer offerStored = row -> offerStored(row, weights, saturation, top);
-        RoaringBitmap remaining = query.size() == 0 ? new RoaringBitmap() : selection.candidates();
-        if (query.size() <= MaxScoreSearch.MAX_POSTING_LISTS) {
-            MaxScoreSearch search = areFew(remaining) ? null : new MaxScoreSearch(view.meter());
+        IntConsumer offerStored = row -> offerStored(row, top);
+        RoaringBitmap remaining = selection.candidates();
+        if (tokens.size() <= MaxScoreSearch.MAX_POSTING_LISTS) {
+            MaxScoreSearch search = areFew(view, remaining) ? null : new MaxScoreSearch(view.meter());
             for (IndexSegment segment : view.segments()) {
                 List<MaxScoreSearch.Postings> lists = new ArrayList<>();
                 forEachTerm(
@@ -196,22 +243,13 @@ final class TextSearch {
                     search.search(lists, segment.reader().maxDoc(), collector);
                 }
             }
-            remaining.and(RoaringBitmap.or(view.staleRows(), rowsWithoutPostings()));
+            remaining.and(RoaringBitmap.or(view.staleRows(), rowsWithoutPostings(view)));
         }
         view.forEachLive(remaining, Row.PAYLOAD, offerStored);
         return top.bestFirst();
     }
 
-    /** Without any document in the corpus, every length counts as average. */
-    private static Saturation saturation(Query.Text text, StageResult.Statistics statistics) {
-        double k = text.k();
-        long totalLength = statistics.frequencies().getLast();
-        return totalLength <= 0
-                ? new Saturation(k, 0)
-                : new Saturation(k * (1.0 - text.b()), k * text.b() * statistics.points() / totalLength);
-    }
-
-    private void offerStored(int row, double[] weights, Saturation saturation, TopScores top) {
+    private void offerStored(int row, TopScores top) {
         double[] best = {Double.NEGATIVE_INFINITY};
         readDocuments(row, (counts, length) -> {
             double score = 0;
@@ -227,13 +265,14 @@ final class TextSearch {
 
     /** Reports each document of a row that has a token: the counts of the query's tokens by position, and its length. */
     private void readDocuments(int row, ObjIntConsumer<SortedMap<Integer, Integer>> action) {
+        IndexView view = searcher.view();
         for (List<JsonNode> values : field.documents(payloads.read(view.store(), row, view.meter()))) {
             SortedMap<Integer, Integer> counts = new TreeMap<>();
             int[] length = {0};
-            ScoredField.anyToken(values, query.analyzer, token -> {
+            ScoredField.anyToken(values, analyzer, token -> {
                 view.meter().charge(TOKEN_COST);
                 length[0]++;
-                int position = Collections.binarySearch(query.tokens, token);
+                int position = Collections.binarySearch(tokens, token);
                 if (position >= 0) {
                     counts.merge(position, 1, Integer::sum);
                 }
@@ -245,25 +284,25 @@ final class TextSearch {
         }
     }
 
-    private boolean areFew(RoaringBitmap rows) {
+    private static boolean areFew(IndexView view, RoaringBitmap rows) {
         return !rows.cardinalityExceeds(view.store().size() / FEW_DIVISOR);
     }
 
     /** Returns the rows whose text the index cannot hold. */
-    private RoaringBitmap rowsWithoutPostings() throws IOException {
+    private RoaringBitmap rowsWithoutPostings(IndexView view) throws IOException {
         return view.segments().isEmpty()
                 ? new RoaringBitmap()
                 : new FieldPostings(view, field.name()).flagged(Flag.RECHECK);
     }
 
     private void forEachTerm(IndexSegment segment, String name, TermAction action) throws IOException {
-        boolean remembers = name.equals(field.name()) && query.size() <= MaxScoreSearch.MAX_POSTING_LISTS;
-        @Nullable TermState[] known = remembers ? query.termStates.get(segment) : null;
-        @Nullable TermState[] found = new TermState[query.size()];
+        boolean remembers = name.equals(field.name()) && tokens.size() <= MaxScoreSearch.MAX_POSTING_LISTS;
+        @Nullable TermState[] known = remembers ? termStates.get(segment) : null;
+        @Nullable TermState[] found = new TermState[tokens.size()];
         TermsEnum terms = segment.terms(name);
-        for (int position = 0; position < query.size(); position++) {
-            view.meter().charge(IndexSegment.SEEK_COST);
-            String token = query.tokens.get(position);
+        for (int position = 0; position < tokens.size(); position++) {
+            searcher.view().meter().charge(IndexSegment.SEEK_COST);
+            String token = tokens.get(position);
             if (known == null && IndexedField.isTerm(token) && terms.seekExact(new BytesRef(token))) {
                 found[position] = terms.termState();
                 action.accept(position, terms);
@@ -273,7 +312,7 @@ final class TextSearch {
             }
         }
         if (remembers) {
-            query.termStates.putIfAbsent(segment, found);
+            termStates.putIfAbsent(segment, found);
         }
     }
 }

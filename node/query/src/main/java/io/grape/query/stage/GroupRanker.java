@@ -14,6 +14,7 @@ import io.grape.model.stage.StagePlan;
 import io.grape.query.filter.CompiledFilter;
 import io.grape.query.filter.PayloadReader;
 import io.grape.query.filter.SortedArrays;
+import io.grape.query.index.PreparedQuery;
 import io.grape.query.index.RowSelection;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;

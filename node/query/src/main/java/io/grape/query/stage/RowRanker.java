@@ -14,8 +14,10 @@ import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Similarity;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StagePlan;
+import io.grape.query.index.PreparedQuery;
 import io.grape.query.index.RowSelection;
 import io.grape.query.index.ScoredRow;
+import io.grape.query.index.TextSearch;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.Hits;
@@ -101,7 +103,7 @@ final class RowRanker {
                 ? byVectors(vectors, limit)
                 : switch (request.query()) {
                     case Query.IdOrder _ -> byId(limit);
-                    case Query.Text _ when prepared instanceof TextQuery text -> entries(text.topK(limit, selection));
+                    case Query.Text _ when prepared instanceof TextSearch text -> entries(text.topK(limit, selection));
                     case Query.OrderBy orderBy -> byField(orderBy, limit);
                     case Query.Formula formula ->
                         scan(new FormulaScorer(context, formula, stage.prefetched()), Row.PAYLOAD, limit);

@@ -14,7 +14,9 @@ import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StageResult;
 import io.grape.query.filter.KeyedRows;
+import io.grape.query.index.PreparedQuery;
 import io.grape.query.index.RowSelection;
+import io.grape.query.index.TextSearch;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.RowPosition;
@@ -143,7 +145,9 @@ public final class StageExecutor {
     private StageResult points(StageContext context, Stage.Points stage) {
         QueryRequest request = stage.request();
         HitReader reader = new HitReader(context, stage);
-        PreparedQuery prepared = PreparedQuery.of(context, request);
+        PreparedQuery prepared = request.query() instanceof Query.Text
+                ? new TextSearch(context.searcher(), request)
+                : VectorQuery.of(context, request);
         if (prepared != null && prepared.needsStatistics()) {
             StageResult.Statistics statistics = stage.statistics();
             if (statistics == null && !context.ownsAllShards()) {

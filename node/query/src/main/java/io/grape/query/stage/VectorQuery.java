@@ -15,6 +15,7 @@ import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.stage.Similarity;
 import io.grape.model.stage.StageResult;
+import io.grape.query.index.PreparedQuery;
 import io.grape.query.text.Bm25Embedder;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.grape.codecs.FeatureVersion;
-import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.Query;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.stage.StageResult;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares BM25 on a text index with the formula and with a search of the payloads, under writes, deletes and lag. */
 class TextRankingProperty {
-    private static final PayloadPath PATH = PayloadPath.parse("o[].t");
+    private static final String PATH = "o[].t";
     private static final PayloadIndex PLAIN = PayloadIndex.of(IndexType.TEXT).scoring(true);
 
     private final long seed = Long.getLong("grape.test.seed", 1);
@@ -65,10 +65,11 @@ class TextRankingProperty {
             long[] work = {0};
             try (StoreView view = fixture.store.newView().begin();
                     PayloadSearcher searcher = fixture.index.searcher(view, fixture.schema, cost -> work[0] += cost)) {
-                QueryTokens query = new QueryTokens(PATH, index, new Query.Text("w1 w50"));
-                StageResult.Statistics statistics = searcher.textStatistics(query, Filter.all());
+                TextSearch search = new TextSearch(searcher, QueryRequest.fullText(PATH, "w1 w50"));
+                StageResult.Statistics statistics = search.localStatistics();
+                search.applyIdf(statistics);
                 work[0] = 0;
-                searcher.textTopK(query, statistics, 10, searcher.select(Filter.all()));
+                search.topK(10, searcher.select(Filter.all()));
 
                 assertThat(work[0] / IndexSegment.DOCUMENT_COST)
                         .isLessThan(statistics.frequencies().getFirst() / 3);
@@ -136,7 +137,7 @@ class TextRankingProperty {
     }
 
     private IndexFixture load(int count) throws IOException {
-        IndexFixture fixture = new IndexFixture(directory, IndexFixture.BASE_SCHEMA.withIndex(PATH.toString(), index));
+        IndexFixture fixture = new IndexFixture(directory, IndexFixture.BASE_SCHEMA.withIndex(PATH, index));
         // With descending ids, later documents win ties.
         for (int id = count - 1; id >= 0; id--) {
             put(fixture, id, objects());
@@ -161,14 +162,15 @@ class TextRankingProperty {
         IntPredicate isVisible = id -> !hidden.contains(0, id);
         Map<Integer, Double> expected = scores(text, id -> isVisible.test(id) && id % corpusStep == 0);
         expected.keySet().removeIf(id -> !isVisible.test(id) || id % hitStep != 0);
-        QueryTokens query = new QueryTokens(PATH, index, text);
+        QueryRequest request = QueryRequest.of(text).using(PATH).idfCorpus(multiplesOf(corpusStep));
         List<List<ScoredRow>> results = new ArrayList<>();
         try (StoreView view = fixture.store.newView().begin()) {
             for (StoreIndex source : List.of(fixture.index, StoreIndex.NONE)) {
                 try (PayloadSearcher searcher =
                         source.searcher(view, fixture.schema, FeatureVersion.LATEST, hidden, _ -> {})) {
-                    StageResult.Statistics statistics = searcher.textStatistics(query, multiplesOf(corpusStep));
-                    results.add(searcher.textTopK(query, statistics, limit, searcher.select(multiplesOf(hitStep))));
+                    TextSearch search = new TextSearch(searcher, request);
+                    search.applyIdf(search.localStatistics());
+                    results.add(search.topK(limit, searcher.select(multiplesOf(hitStep))));
                 }
             }
             assertThat(results.getFirst())
