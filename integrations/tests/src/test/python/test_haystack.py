@@ -9,7 +9,6 @@ from haystack.testing.document_store import DocumentStoreBaseExtendedTests
 from haystack_integrations.components.retrievers.qdrant import QdrantHybridRetriever
 from haystack_integrations.document_stores.qdrant import QdrantDocumentStore
 
-
 # The store cannot express None, raises another type of error, and translates NOT of two conditions as NOR. These tests
 # therefore fail in the client's local mode too.
 UNSUPPORTED = ("_with_none", "test_missing_top_level_operator_key", "test_not_operator")
