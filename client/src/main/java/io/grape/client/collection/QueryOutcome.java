@@ -22,7 +22,8 @@ public record QueryOutcome(List<Hit> hits, @Nullable GrapeException error) {
             ErrorCode.UNKNOWN_COLLECTION,
             ErrorCode.UNKNOWN_POINT,
             ErrorCode.UNKNOWN_SHARD_KEY,
-            ErrorCode.UNKNOWN_VECTOR);
+            ErrorCode.UNKNOWN_VECTOR,
+            ErrorCode.VALIDATION_FAILED);
 
     /** Returns the outcome of a faulty query, or throws the error if it concerns the whole batch or the cluster. */
     public static QueryOutcome failed(GrapeException error) {

@@ -208,13 +208,13 @@ public final class FilterCodec {
             case "geo_radius" ->
                 new Filter.GeoRadius(
                         path,
-                        location(in.having("center", "radius").get("center")),
+                        vertex(in.having("center", "radius").get("center")),
                         in.get("radius").float64());
             case "geo_bounding_box" ->
                 new Filter.GeoBox(
                         path,
-                        location(in.having("top_left", "bottom_right").get("top_left")),
-                        location(in.get("bottom_right")));
+                        vertex(in.having("top_left", "bottom_right").get("top_left")),
+                        vertex(in.get("bottom_right")));
             case "geo_polygon" ->
                 new Filter.GeoPolygon(
                         path,
@@ -258,11 +258,15 @@ public final class FilterCodec {
     }
 
     private static List<GeoPoint> ring(Input in) {
-        return in.having("points").get("points").list(FilterCodec::location);
+        return in.having("points").get("points").list(FilterCodec::vertex);
     }
 
     static GeoPoint location(Input in) {
         return ValueRules.check(
                 new GeoPoint(in.get("lat").float64(), in.get("lon").float64()));
+    }
+
+    private static GeoPoint vertex(Input in) {
+        return location(in.having("lat", "lon"));
     }
 }

@@ -121,9 +121,12 @@ public final class PointCodec {
     }
 
     static Map<String, Vector> vectors(Input in) {
-        // A vector may be named "model" or "text", but its value is never a string.
-        boolean named = in.node().isObject() && !in.node().path("model").isString();
-        return named ? in.members(PointCodec::vector) : Map.of(Vector.DEFAULT_NAME, vector(in));
+        return areNamed(in) ? in.members(PointCodec::vector) : Map.of(Vector.DEFAULT_NAME, vector(in));
+    }
+
+    /** A vector may be named "model" or "text", but its value is never a string. */
+    static boolean areNamed(Input vectors) {
+        return vectors.node().isObject() && !vectors.node().path("model").isString();
     }
 
     static Vector vector(Input in) {

@@ -39,6 +39,8 @@ public final class UpdateRequests {
             Map.entry("append", List.of("points", "filter", "key", "values", "if_version", "shard_key")));
 
     private static final List<String> POINT = List.of("id", "vector", "vectors", "payload");
+    private static final List<String> SPARSE_VECTOR = List.of("indices", "values");
+    private static final List<String> DOCUMENT = List.of("text", "model", "options");
 
     private UpdateRequests() {}
 
@@ -100,6 +102,31 @@ public final class UpdateRequests {
         Input points = body.get("points");
         for (int i = 0; i < points.node().size(); i++) {
             checkMembers(points.element(i), POINT, RESULT_MEMBERS);
+            checkVectors(points.element(i));
+        }
+        checkVectors(body.get("batch"));
+    }
+
+    private static void checkVectors(Input pointOrBatch) {
+        if (!pointOrBatch.node().isObject()) {
+            return;
+        }
+        Input vectors = pointOrBatch.get("vector", "vectors");
+        if (PointCodec.areNamed(vectors)) {
+            vectors.node().propertyNames().forEach(name -> checkVector(vectors.get(name)));
+        } else {
+            checkVector(vectors);
+        }
+    }
+
+    /** Checks a sparse vector, a document, or a batch's list of them. */
+    private static void checkVector(Input in) {
+        if (in.node().isObject()) {
+            checkMembers(in, in.has("model") ? DOCUMENT : SPARSE_VECTOR, Set.of());
+        } else if (in.node().path(0).isObject()) {
+            for (int i = 0; i < in.node().size(); i++) {
+                checkVector(in.element(i));
+            }
         }
     }
 

@@ -229,12 +229,15 @@ public sealed interface Query {
         /** Equal weights. */
         public static final Dbsf DEFAULT = new Dbsf(List.of());
 
+        /** Keeps the sum of the scores finite. */
+        private static final float MAX_WEIGHT = 1e30f;
+
         public Dbsf {
             weights = List.copyOf(weights);
             for (float weight : weights) {
-                if (weight < 0 || !Float.isFinite(weight)) {
+                if (!(weight >= 0 && weight <= MAX_WEIGHT)) {
                     throw ModelException.invalid(
-                            "a DBSF weight is " + weight + ", but must be finite and not negative");
+                            "a DBSF weight is " + weight + ", but must be from 0 to " + MAX_WEIGHT);
                 }
             }
         }

@@ -41,10 +41,16 @@ record RequiredTenant(List<PayloadPath> fields) {
             body.get("searches").forEach(this::checkSyntax);
         } else if (!fields.isEmpty() && body.has("filter")) {
             JsonNode must = body.path("filter").path("must");
-            if (!must.has("match") && must.valueStream().noneMatch(condition -> condition.has("match"))) {
+            if (!matchesTenant(must) && must.valueStream().noneMatch(this::matchesTenant)) {
                 throw violation();
             }
         }
+    }
+
+    private boolean matchesTenant(JsonNode condition) {
+        return condition.hasNonNull("match")
+                && condition.path("key").isString()
+                && fields.contains(PayloadPath.parse(condition.get("key").asString()));
     }
 
     private boolean selectsTenants(Filter filter) {

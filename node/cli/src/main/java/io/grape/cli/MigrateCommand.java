@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,7 @@ final class MigrateCommand extends ClientCommand {
     private static final int MAX_PRINTED_DIFFERENCES = 10;
 
     /** By collection, the sparse vectors that text queries may not find. */
-    private final Map<String, List<String>> unverified = new HashMap<>();
+    private final Map<String, TokenCheck> tokenChecks = new HashMap<>();
 
     @Parameters(
             paramLabel = "SOURCE",
@@ -208,7 +209,7 @@ final class MigrateCommand extends ClientCommand {
         } finally {
             progress.finish();
         }
-        unverified.put(result.collection(), TokenCheck.unverifiedVectors(collection));
+        tokenChecks.put(result.collection(), new TokenCheck(collection));
         if (!output.isJson()) {
             print(result, out());
         }
@@ -230,7 +231,8 @@ final class MigrateCommand extends ClientCommand {
                     copied.pointsPerSecond());
         }
         List<String> differences = result.differences();
-        List<String> vectors = unverified.getOrDefault(result.collection(), List.of());
+        TokenCheck tokens = Objects.requireNonNull(tokenChecks.get(result.collection()));
+        List<String> vectors = tokens.vectors(false);
         if (differences.isEmpty()) {
             out.printf(
                     Locale.ROOT,
@@ -255,6 +257,10 @@ final class MigrateCommand extends ClientCommand {
                     + " Nothing is wrong if the application computes its query vectors, or stores the texts elsewhere"
                     + " and uses another tokenizer.");
         }
+        for (String name : tokens.vectors(true)) {
+            out.println("Grape reproduces the tokens of the sparse vector '" + name + "'. That does not cover Qdrant's"
+                    + " multilingual tokenizer: if the application asks for it, upsert the texts again.");
+        }
         out.flush();
     }
 
@@ -267,7 +273,10 @@ final class MigrateCommand extends ClientCommand {
                 .set("differences", Trees.array(result.differences(), Trees::scalar))
                 .set(
                         "unverifiedVectors",
-                        Trees.array(unverified.getOrDefault(result.collection(), List.of()), Trees::scalar));
+                        Trees.array(
+                                Objects.requireNonNull(tokenChecks.get(result.collection()))
+                                        .vectors(false),
+                                Trees::scalar));
         IngestResult copied = result.copied();
         return copied == null
                 ? json

@@ -1,66 +1,97 @@
 package io.grape.cli;
 
 import io.grape.ingest.remote.RemoteCollection;
+import io.grape.ingest.remote.RemotePoint;
 import io.grape.model.Point;
 import io.grape.model.TextAnalysis;
 import io.grape.model.TextAnalysis.Tokenizer;
 import io.grape.model.Vector;
-import io.grape.model.filter.Filter;
 import io.grape.model.schema.Bm25Tokens;
+import io.grape.model.schema.VectorSpec;
 import io.grape.query.text.Bm25Embedder;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
  * Finds out whether text queries can find copied sparse vectors. A vector does not record how it was computed, so this looks for
- * one analysis under which the strings in the payload of each sampled point yield all of its indices. Stateless.
+ * an analysis under which the strings in each point's payload yield all of its indices. It reads every point, because a tokenizer
+ * can differ only for a rare script. Not thread-safe.
  */
 final class TokenCheck {
-    private static final int SAMPLE_POINTS = 100;
-
     /** Smaller indices are positions in the vocabulary of a model such as SPLADE, and larger ones hashes. */
     private static final int MAX_VOCABULARY = 1 << 20;
 
-    private record Example(String text, Vector.Sparse stored) {
-        boolean isYieldedBy(TextAnalysis analysis) {
-            int[] indices = Bm25Embedder.occurrences(text, analysis, Bm25Tokens.QDRANT);
-            return IntStream.of(stored.indices()).allMatch(index -> Arrays.binarySearch(indices, index) >= 0);
-        }
-    }
+    /** A hash is that small once in 2,048 times, so this many small indices identify a vocabulary. */
+    private static final int CONCLUSIVE_INDICES = 4;
 
-    private TokenCheck() {}
+    /** For each vector that holds hashes, the analyses that no point has refuted. */
+    private final Map<String, List<TextAnalysis>> candidates = new TreeMap<>();
 
-    /** Returns the names of the sparse vectors that hold hashes for which there is no such analysis. */
-    static List<String> unverifiedVectors(RemoteCollection source) {
-        Map<String, List<Example>> examples = new TreeMap<>();
-        if (source.description().schema().hasSparseVectors()) {
-            source.sample(SAMPLE_POINTS, Filter.all(), sample -> addExamples(sample.point(), examples));
-        }
-        examples.values()
-                .removeIf(all -> analyses()
-                        .anyMatch(analysis -> all.stream().allMatch(example -> example.isYieldedBy(analysis))));
-        return List.copyOf(examples.keySet());
-    }
+    private final Set<String> undecided;
 
-    private static void addExamples(@Nullable Point point, Map<String, List<Example>> examples) {
-        if (point == null) {
+    /** Reads the source until every sparse vector is decided. */
+    TokenCheck(RemoteCollection source) {
+        undecided = source.description().schema().columns().stream()
+                .filter(column -> column.spec().kind() == VectorSpec.Kind.SPARSE)
+                .map(column -> column.name())
+                .collect(Collectors.toCollection(HashSet::new));
+        if (undecided.isEmpty()) {
             return;
         }
-        String text = strings(point.payload()).collect(Collectors.joining(" "));
+        RemoteCollection.Scan scan = source.scan("");
+        List<RemotePoint> page;
+        while (!undecided.isEmpty() && !(page = scan.nextPage()).isEmpty()) {
+            page.stream().map(RemotePoint::point).filter(Objects::nonNull).forEach(this::check);
+        }
+    }
+
+    /** Returns the names of the vectors that hold hashes which an analysis reproduces, or which none does. */
+    List<String> vectors(boolean areReproduced) {
+        return candidates.keySet().stream()
+                .filter(name -> candidates.get(name).isEmpty() != areReproduced)
+                .toList();
+    }
+
+    private void check(Point point) {
         point.vectors().forEach((name, vector) -> {
-            if (vector instanceof Vector.Sparse sparse
-                    && IntStream.of(sparse.indices()).anyMatch(index -> index > MAX_VOCABULARY)) {
-                examples.computeIfAbsent(name, _ -> new ArrayList<>()).add(new Example(text, sparse));
+            if (vector instanceof Vector.Sparse sparse && undecided.contains(name)) {
+                check(name, sparse.indices(), point.payload());
             }
         });
+    }
+
+    private void check(String name, int[] stored, JsonNode payload) {
+        if (IntStream.of(stored).noneMatch(index -> index > MAX_VOCABULARY)) {
+            if (stored.length >= CONCLUSIVE_INDICES && !candidates.containsKey(name)) {
+                undecided.remove(name);
+            }
+            return;
+        }
+        String text = strings(payload).collect(Collectors.joining(" "));
+        Predicate<TextAnalysis> fails = analysis -> {
+            int[] indices = Bm25Embedder.occurrences(text, analysis, Bm25Tokens.QDRANT);
+            return IntStream.of(stored).anyMatch(index -> Arrays.binarySearch(indices, index) < 0);
+        };
+        List<TextAnalysis> analyses =
+                candidates.computeIfAbsent(name, _ -> new ArrayList<>(analyses().toList()));
+        // There are hundreds, so the others are tried only when the first fails.
+        if (fails.test(analyses.getFirst())) {
+            analyses.removeIf(fails);
+        }
+        if (analyses.isEmpty()) {
+            undecided.remove(name);
+        }
     }
 
     private static Stream<String> strings(JsonNode value) {

@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -354,9 +355,15 @@ class MigrateCommandTest {
         texts.upsert(Point.of(1)
                 .vector("words", Vector.sparse(new int[] {146333812, 1505984139}, new float[] {1, 1}))
                 .payload(Payloads.parse("{\"a\":[{\"text\":\"Aktuelle Preise\"}],\"b\":\"other\"}")));
-        assertThat(migrate(ExitCode.OK)).contains("Verified 'texts'");
+        assertThat(migrate(ExitCode.OK)).contains("Verified 'texts'", "does not cover");
 
-        texts.upsert(Point.of(1)
+        // One such point is enough, however many others there are.
+        texts.upsert(LongStream.range(2, 1500)
+                .mapToObj(id -> Point.of(id)
+                        .vector("words", Vector.sparse(new int[] {146333812, 1505984139}, new float[] {1, 1}))
+                        .payload(Payloads.parse("{\"text\":\"Aktuelle Preise\"}")))
+                .toList());
+        texts.upsert(Point.of(1500)
                 .vector("words", Vector.sparse(new int[] {1240746652, 1765863102, 1841399256}, new float[] {1, 1, 1}))
                 .payload(Payloads.parse("{\"text\":\"東京の写真\"}")));
         assertThat(migrate(ExitCode.OK, "-c", "texts", "--as", "japanese"))

@@ -55,6 +55,7 @@ class MalformedWritesTest {
             {'must':{'is_empty':{'key':'x','value':false}}}                            | unknown member
             {'min_should':{'min_count':1,'conditions':[{}],'must':{'has_id':[9]}}}     | unknown member
             {'must':[{'has_id':[9]}],'must':[]}                                        | Duplicate
+            {'must':{'key':'g','geo_radius':{'center':{'lat':0,'lon':0,'alt':1},'radius':1}}} | alt
             {'must':[null]}                                                            | must be an object
             {'must':{'has_id':null}}                                                   | has_id
             {'must':{'key':'n','match':null}}                                          | no test
@@ -84,6 +85,8 @@ class MalformedWritesTest {
             PUT /points                 | {'points':[{'id':1,'vector':[2]}],'mode':'insert_only'}  | unknown member
             PUT /points                 | {'points':[{'id':1,'vector':[2],'if_version':0}]}        | points[0]
             PUT /points                 | {'batch':{'ids':[1],'vectors':[[2]],'payload':[{}]}}     | unknown member
+            PUT /points                 | {'points':[{'id':1,'vector':{'s':{'indices':[1],'values':[1],'scale':2}}}]} | scale
+            PUT /points                 | {'batch':{'ids':[1],'vectors':{'s':[{'text':'a','model':'bm25','boost':2}]}}} | boost
             POST /points/batch          | {'operations':[{'delete':{'filter':{}}}],'shard_key':1}  | shard_key
             POST /points/batch          | {'operations':[{'delete':{'filter':{}}}],'dry_run':true} | dry_run
             POST /points/batch          | {'operations':[{'delete':{'points':[1]},'if_version':0}]} | operations[0]

@@ -11,7 +11,7 @@ public enum UnknownFields {
     REJECTED;
 
     private static final Set<String> RESTRICTIONS =
-            Set.of("Filter", "Condition", "PayloadIndexParams", "StrictModeConfig", "WithPayloadSelector");
+            Set.of("Filter", "Condition", "PayloadIndexParams", "StrictModeConfig", "TextQuery", "WithPayloadSelector");
 
     /** Returns the rule for a part of a message that has this one. */
     UnknownFields within(Descriptor part) {

@@ -73,6 +73,7 @@ class GrpcApiTest {
         "Points/Count,            1203980600,             INVALID_ARGUMENT", // in a filter
         "Points/Count,            120512039a0600,         INVALID_ARGUMENT", // as a condition
         "Points/Query,            1a039a0600,             INVALID_ARGUMENT", // as a kind of query
+        "Points/Query,            1a0562039a0600,         INVALID_ARGUMENT", // as a kind of scoring
         "Collections/Update,      4a03980600,             INVALID_ARGUMENT", // in strict mode
         "Points/CreateFieldIndex, 1a01612a051a03980600,   INVALID_ARGUMENT" // in a keyword index
     })

@@ -7,7 +7,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
 import io.grape.codecs.Token;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.model.json.Trees;
+import io.grape.model.json.Parsers;
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.util.List;
@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class TokenAuthenticator implements Authenticator {
     /** The library's decoder skips other characters, so one token would have any number of spellings. */
     private static final Pattern COMPACT_FORM = Pattern.compile("[\\w-]++\\.[\\w-]++\\.[\\w-]*+");
+
+    /** RFC 7519, section 4, allows either rejecting a repeated claim or keeping the last, which could widen the access. */
+    private static final Parsers CLAIMS = Parsers.json().rejectingDuplicates();
 
     private final Authenticator keys;
     private final EpochClock clock;
@@ -76,8 +79,7 @@ public final class TokenAuthenticator implements Authenticator {
             }
             for (SigningSecret secret : secrets) {
                 if (secret.hasSigned(token)) {
-                    return TokenClaims.principal(
-                            Trees.fromJson(token.getPayload().toString()), secret.id(), clock.time());
+                    return TokenClaims.principal(CLAIMS.parse(token.getPayload().toBytes()), secret.id(), clock.time());
                 }
             }
         } catch (ParseException | JOSEException | RuntimeException failure) {

@@ -32,7 +32,7 @@ public final class ErrorMessages {
                 "this replica has not yet applied the requested log position; retry or read from the leader";
             case SESSION_LIMIT -> "the node has reached its session limit; close idle clients or use another node";
             case AUTHENTICATION_FAILED ->
-                "the API key is missing or invalid; request a key from the cluster administrator";
+                "the API key is missing or invalid, or the token has expired; request a new one from the cluster administrator";
             case FORBIDDEN -> "the API key's role does not permit this operation; use a key with a higher role";
             case SEQUENCE_OUT_OF_WINDOW ->
                 "the sequence number is more than " + Sequences.WINDOW

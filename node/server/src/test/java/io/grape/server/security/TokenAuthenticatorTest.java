@@ -73,6 +73,7 @@ class TokenAuthenticatorTest {
             {'access':[{'collection':'a','access':'r','shard_key':'b'}]}                  | shard_key
             {'access':[{'collection':'a','access':'m'}]}                                  | each entry
             {'access':[{'collection':1,'access':'r'}]}                                    | each entry
+            {'access':[],'access':'m'}                                                    | well-formed
             {'access':['a']}                                                              | each entry
             {'access':[{'collection':'a','access':'r'},{'collection':'a','access':'rw'}]} | twice
             {'access':'rw'}                                                               | 'access' must
