@@ -24,7 +24,7 @@ beforeEach(async () => {
 afterEach(() => writer.deleteCollection(name));
 
 test('passes the compatibility check', async () => {
-  match((await reader.versionInfo()).version, /^1\.19\./);
+  match((await reader.versionInfo()).version, /^1\.21\./);
   deepEqual(warn.mock.calls, []);
 });
 

@@ -7,7 +7,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
 import io.grape.codecs.Token;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.model.json.Parsers;
+import io.grape.model.Parsers;
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.util.List;
