@@ -3,11 +3,14 @@ import { deepEqual, equal, match, rejects } from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, mock, test } from 'node:test';
 import { QdrantClient } from '@qdrant/js-client-rest';
+import { QdrantClient as OlderClient } from 'qdrant-client-1.18';
 
 const warn = mock.method(console, 'warn');
 const urls = process.env.GRAPE_URLS.split(',');
 const writer = new QdrantClient({ url: urls[0] });
 const reader = new QdrantClient({ url: urls.at(-1) });
+// The newest client has dropped the endpoints that the query API replaces.
+const older = new OlderClient({ url: urls.at(-1), checkCompatibility: false });
 const name = 'js client é';
 
 const ids = (result) => (result.points ?? result).map((point) => point.id);
@@ -89,15 +92,15 @@ test('queries, searches, recommends and discovers', async () => {
     ['discoverPoints', 'discoverBatchPoints', { target: 3, context: [{ positive: [0, 1], negative: [0, 9] }] }],
   ];
   for (const [single, batch, request] of nearThree) {
-    deepEqual(ids(await reader[single](name, { ...request, limit: 2 })), [2, 4], single);
-    deepEqual((await reader[batch](name, { searches: [{ ...request, limit: 1 }] })).map(ids), [[2]], batch);
+    deepEqual(ids(await older[single](name, { ...request, limit: 2 })), [2, 4], single);
+    deepEqual((await older[batch](name, { searches: [{ ...request, limit: 1 }] })).map(ids), [[2]], batch);
   }
 });
 
 test('groups hits and computes distance matrices', async () => {
   const requests = { queryGroups: { query: [0, 0] }, searchPointGroups: { vector: [0, 0] }, recommendPointGroups: { positive: [[0, 0]] } };
   for (const [method, request] of Object.entries(requests)) {
-    const { groups } = await reader[method](name, { ...request, group_by: 'color', group_size: 2, limit: 2 });
+    const { groups } = await older[method](name, { ...request, group_by: 'color', group_size: 2, limit: 2 });
     deepEqual(groups.map((group) => [group.id, ids(group.hits)]), [['red', [1, 3]], ['blue', [2, 4]]], method);
   }
   const matrix = { filter: color('blue'), limit: 1 };
