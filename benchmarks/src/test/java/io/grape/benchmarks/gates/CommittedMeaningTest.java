@@ -168,6 +168,10 @@ class CommittedMeaningTest {
 
     /** {@code SchemaCodec} also decodes requests. It passes their checks to {@code Input.checked}, which a stored tree ignores. */
     private static boolean isOnlyForRequests(JavaCodeUnitAccess<?> access) {
+        // Input.whole returns before this call if the tree is stored.
+        if (CallGraph.nameOf(access.getOrigin()).equals("Input.whole")) {
+            return access.getName().equals("rejectIgnored");
+        }
         return access instanceof JavaMethodReference
                 && (isRule(access) || access.getTargetOwner().isEquivalentTo(Payloads.class))
                 && access.getOrigin().getMethodCallsFromSelf().stream()

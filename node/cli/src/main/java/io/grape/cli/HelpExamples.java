@@ -62,6 +62,7 @@ final class HelpExamples {
                             "grape recover /var/lib/grape.old --data /var/lib/grape --node 1")),
             Map.entry("grape keys add", List.of("grape keys add reader --role read --file keys.yaml > reader.key")),
             Map.entry("grape keys list", List.of("grape keys list --file keys.yaml --json")),
+            Map.entry("grape keys secret", List.of("grape keys secret --file keys.yaml > jwt.secret")),
             Map.entry("grape keys remove", List.of("grape keys remove reader --file keys.yaml")));
 
     private HelpExamples() {}

@@ -139,76 +139,84 @@ public final class TestCluster implements AutoCloseable {
 
     /** Returns a node as a host, on which a test can start another gateway with its own settings. */
     public Host host(int id) {
-        return new Host() {
-            @Override
-            public String version() {
-                return "test";
-            }
+        return new NodeHost(id);
+    }
 
-            @Override
-            public int nodeId() {
-                return id;
-            }
+    private final class NodeHost implements Host {
+        private final int id;
 
-            @Override
-            public ShardView shards() {
-                return node(id).statusPages().shardView();
-            }
+        NodeHost(int id) {
+            this.id = id;
+        }
 
-            @Override
-            public Principal authenticate(String key) {
-                return authenticator == null
-                        ? Principal.ANONYMOUS
-                        : authenticator.authenticate(key.getBytes(StandardCharsets.US_ASCII));
-            }
+        @Override
+        public String version() {
+            return "test";
+        }
 
-            @Override
-            public Optional<GrapeException> explainRejection(String key) {
-                return authenticator.explainRejection(key.getBytes(StandardCharsets.US_ASCII));
-            }
+        @Override
+        public int nodeId() {
+            return id;
+        }
 
-            @Override
-            public void onDenied(Principal caller, String request, ErrorCode reason) {}
+        @Override
+        public ShardView shards() {
+            return node(id).statusPages().shardView();
+        }
 
-            @Override
-            public void onSnapshotOperation(Principal caller, String action, String target) {}
+        @Override
+        public Principal authenticate(String key) {
+            return authenticator == null
+                    ? Principal.ANONYMOUS
+                    : authenticator.authenticate(key.getBytes(StandardCharsets.US_ASCII));
+        }
 
-            @Override
-            public Path snapshotDirectory() {
-                return node(id).config().dataDirectory().resolve("snapshots");
-            }
+        @Override
+        public Optional<GrapeException> explainRejection(String key) {
+            return authenticator.explainRejection(key.getBytes(StandardCharsets.US_ASCII));
+        }
 
-            @Override
-            public Path sampleFile() {
-                return Path.of("../../data/glove-20k.gvec");
-            }
+        @Override
+        public void onDenied(Principal caller, String request, ErrorCode reason) {}
 
-            @Override
-            public long minFreeBytes() {
-                return 0;
-            }
+        @Override
+        public void onSnapshotOperation(Principal caller, String action, String target) {}
 
-            @Override
-            public void onRequest(String protocol, String route, String status, String collection, long durationNs) {
-                node(id).apiMetrics().record(protocol, route, status, collection, durationNs);
-            }
+        @Override
+        public Path snapshotDirectory() {
+            return node(id).config().dataDirectory().resolve("snapshots");
+        }
 
-            @Override
-            public void onShed() {
-                node(id).countShedRead();
-            }
+        @Override
+        public Path sampleFile() {
+            return Path.of("../../data/glove-20k.gvec");
+        }
 
-            @Override
-            public ClientConfig.Builder clientConfig() {
-                return node(id).clientConfig();
-            }
+        @Override
+        public long minFreeBytes() {
+            return 0;
+        }
 
-            @Override
-            public Host.Page page(String path, String query) {
-                StatusPages.Page page = node(id).statusPages().get(path, query);
-                return new Host.Page(page.status(), page.contentType(), page.body());
-            }
-        };
+        @Override
+        public void onRequest(String protocol, String route, String status, String collection, long durationNs) {
+            node(id).apiMetrics().record(protocol, route, status, collection, durationNs);
+        }
+
+        @Override
+        public void onShed() {
+            node(id).countShedRead();
+        }
+
+        @Override
+        public ClientConfig.Builder clientConfig() {
+            return node(id).clientConfig();
+        }
+
+        @Override
+        public Host.Page page(String path, String query) {
+            StatusPages.Page page = node(id).statusPages().get(path, query);
+            return new Host.Page(page.status(), page.contentType(), page.body());
+        }
     }
 
     public GrapeNode node(int id) {

@@ -27,7 +27,6 @@ import io.grape.store.query.QueryWorker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.agrona.LangUtil;
@@ -116,7 +115,7 @@ final class NodeProcess {
                 () -> "the disk is full",
                 new UnmeasuredLatency(),
                 _ -> List.of(),
-                () -> TimeUnit.MILLISECONDS.toNanos(100),
+                () -> 0, // A simulated thread does not park.
                 Runnable::run,
                 random.nextLong(1, Long.MAX_VALUE),
                 NodeResources.unlimited(environment.clock(), environment.wallClock())));

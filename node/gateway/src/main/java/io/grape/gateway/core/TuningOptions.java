@@ -38,14 +38,7 @@ public final class TuningOptions {
                     in.members(vector -> vector).values().forEach(TuningOptions::checkMembers);
                 }
             }
-            case "sparse", "index" -> {
-                checkMembers(in);
-                if (in.get("datatype").or("", Input::string).startsWith("turbo")) {
-                    throw ModelException.invalid(
-                            in.get("datatype") + " is " + in.get("datatype").string()
-                                    + ", which applies only to dense vectors; use float32, float16 or uint8");
-                }
-            }
+            case "sparse", "index" -> checkSparse(in);
             case "params",
                     "dense",
                     "payload",
@@ -97,6 +90,15 @@ public final class TuningOptions {
             case "deleted_threshold" -> fraction(in, 0);
             case "quantile" -> fraction(in, 0.5);
             default -> {}
+        }
+    }
+
+    private static void checkSparse(Input in) {
+        checkMembers(in);
+        Input datatype = in.get("datatype");
+        if (datatype.or("", Input::string).startsWith("turbo")) {
+            throw ModelException.invalid(datatype + " is " + datatype.string()
+                    + ", which applies only to dense vectors; use float32, float16 or uint8");
         }
     }
 

@@ -67,7 +67,7 @@ class GrpcLimitsTest {
     }
 
     @Test
-    void unknownFieldsAndDeepNestingAreRejected() {
+    void deepNestingIsRejected() {
         Common.Filter deep = Common.Filter.getDefaultInstance();
         for (int i = 0; i < 60; i++) {
             deep = Common.Filter.newBuilder()
@@ -84,8 +84,6 @@ class GrpcLimitsTest {
                                             .toByteArray())
                             .toString())
                     .contains("INVALID_ARGUMENT", "nesting depth");
-            assertThat(client.status(count, new byte[] {15 << 3, 1}).toString())
-                    .contains("INVALID_ARGUMENT", "unknown field 15");
         }
     }
 

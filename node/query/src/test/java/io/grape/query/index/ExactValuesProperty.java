@@ -59,7 +59,7 @@ class ExactValuesProperty {
                     PayloadSearcher index = fixture.index.searcher(view, fixture.schema, WorkMeter.UNLIMITED);
                     PayloadSearcher scan = StoreIndex.NONE.searcher(view, fixture.schema, WorkMeter.UNLIMITED)) {
                 for (int round = 0; round < 120; round++) {
-                    Condition condition = condition();
+                    Condition condition = condition(type);
                     Filter filter = throughTheWire(WhereParser.parse(condition.expression()));
                     int[] rows = IntStream.range(0, ROWS)
                             .filter(row -> stored.get(row).stream().anyMatch(condition.oracle()))
@@ -116,7 +116,7 @@ class ExactValuesProperty {
         return FilterCodec.decode(Trees.fromCbor(Trees.toCbor(FilterCodec.encode(filter))));
     }
 
-    private Condition condition() {
+    private Condition condition(IndexType type) {
         String text = literal();
         BigDecimal bound = exact(text);
         List<String> integers = Stream.generate(this::literal)
@@ -136,7 +136,10 @@ class ExactValuesProperty {
                         "a between " + text + " and " + integers.getFirst(),
                         value -> value.compareTo(bound) >= 0 && value.compareTo(listed.getFirst()) <= 0);
             case 6 -> new Condition("a in (" + String.join(",", integers) + ")", listed::contains);
-            default -> new Condition("a except (" + String.join(",", integers) + ")", value -> !listed.contains(value));
+            default ->
+                new Condition(
+                        "a except (" + String.join(",", integers) + ")",
+                        value -> !listed.contains(value) && (type != IndexType.INTEGER || isInteger(value)));
         };
     }
 
