@@ -7,6 +7,7 @@ import io.grape.model.TextAnalysis;
 import io.grape.model.TextAnalysis.Tokenizer;
 import io.grape.model.Vector;
 import io.grape.model.schema.Bm25Tokens;
+import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import io.grape.query.text.Bm25Embedder;
 import java.util.ArrayList;
@@ -44,22 +45,26 @@ final class TokenCheck {
     TokenCheck(RemoteCollection source) {
         undecided = source.description().schema().columns().stream()
                 .filter(column -> column.spec().kind() == VectorSpec.Kind.SPARSE)
-                .map(column -> column.name())
+                .map(VectorColumn::name)
                 .collect(Collectors.toCollection(HashSet::new));
         if (undecided.isEmpty()) {
             return;
         }
         RemoteCollection.Scan scan = source.scan("");
-        List<RemotePoint> page;
-        while (!undecided.isEmpty() && !(page = scan.nextPage()).isEmpty()) {
+        while (!undecided.isEmpty()) {
+            List<RemotePoint> page = scan.nextPage();
+            if (page.isEmpty()) {
+                return;
+            }
             page.stream().map(RemotePoint::point).filter(Objects::nonNull).forEach(this::check);
         }
     }
 
     /** Returns the names of the vectors that hold hashes which an analysis reproduces, or which none does. */
     List<String> vectors(boolean areReproduced) {
-        return candidates.keySet().stream()
-                .filter(name -> candidates.get(name).isEmpty() != areReproduced)
+        return candidates.entrySet().stream()
+                .filter(vector -> vector.getValue().isEmpty() != areReproduced)
+                .map(Map.Entry::getKey)
                 .toList();
     }
 
