@@ -3,6 +3,7 @@ package io.grape.model;
 import java.io.InputStream;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
@@ -74,6 +75,11 @@ public final class Parsers {
         return new Parsers(factory.rebuild()
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .build());
+    }
+
+    /** Returns a source of JSON parsers from a factory that is derived from this one's. */
+    public Parsers with(UnaryOperator<JsonFactory> derive) {
+        return new Parsers(derive.apply((JsonFactory) factory));
     }
 
     /** Returns a parser, which the caller closes. */

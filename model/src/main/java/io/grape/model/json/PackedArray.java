@@ -1,11 +1,14 @@
 package io.grape.model.json;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.function.IntFunction;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.node.ArrayNode;
@@ -20,6 +23,8 @@ import tools.jackson.dataformat.cbor.CBORGenerator;
  */
 @SuppressWarnings("serial") // Jackson serializes every node as its JSON text.
 public abstract sealed class PackedArray extends ArrayNode {
+    private static final int TEXT_BYTES = 4 << 10;
+
     private PackedArray(int size, IntFunction<JsonNode> element) {
         super(JsonNodeFactory.instance, view(size, element));
     }
@@ -45,10 +50,32 @@ public abstract sealed class PackedArray extends ArrayNode {
             ByteBuffer bytes = scratch(context, length);
             copyTo(bytes);
             generator.writeBinary(bytes.array(), bytes.arrayOffset(), length);
-        } else {
+        } else if (generator.streamWriteOutputTarget() instanceof OutputStream out
+                && generator.getPrettyPrinter() == null) {
             generator.writeStartArray();
-            writeNumbers(generator);
+            generator.flush();
+            writeNumbers(scratch(context, TEXT_BYTES).array(), out);
             generator.writeEndArray();
+        } else {
+            super.serialize(generator, context);
+        }
+    }
+
+    /** Bypasses the generator, which must have been flushed. */
+    private void writeNumbers(byte[] text, OutputStream out) {
+        try {
+            int at = 0;
+            for (int i = 0, size = size(); i < size; i++) {
+                if (at >= text.length - Decimals.MAX_BYTES) {
+                    out.write(text, 0, at);
+                    at = 0;
+                }
+                at = writeNumber(i, text, at);
+                text[at++] = ',';
+            }
+            out.write(text, 0, Math.max(0, at - 1));
+        } catch (IOException ex) {
+            throw JacksonIOException.construct(ex);
         }
     }
 
@@ -64,7 +91,8 @@ public abstract sealed class PackedArray extends ArrayNode {
 
     abstract void copyTo(ByteBuffer target);
 
-    abstract void writeNumbers(JsonGenerator generator);
+    /** Writes one element as text, and returns the position after it. */
+    abstract int writeNumber(int index, byte[] text, int at);
 
     /** The float32 components of a vector. */
     public static final class Components extends PackedArray {
@@ -87,10 +115,8 @@ public abstract sealed class PackedArray extends ArrayNode {
         }
 
         @Override
-        void writeNumbers(JsonGenerator generator) {
-            for (float component : array) {
-                generator.writeNumber(component);
-            }
+        int writeNumber(int index, byte[] text, int at) {
+            return Decimals.writeFloat(array[index], text, at);
         }
     }
 
@@ -115,10 +141,8 @@ public abstract sealed class PackedArray extends ArrayNode {
         }
 
         @Override
-        void writeNumbers(JsonGenerator generator) {
-            for (int index : array) {
-                generator.writeNumber(Integer.toUnsignedLong(index));
-            }
+        int writeNumber(int index, byte[] text, int at) {
+            return Decimals.writeInteger(Integer.toUnsignedLong(array[index]), text, at);
         }
     }
 }

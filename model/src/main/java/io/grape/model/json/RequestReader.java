@@ -7,6 +7,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -18,7 +19,7 @@ import tools.jackson.dataformat.cbor.CBORParser;
  *
  * <p>A vector is recognized by its whole path from the root, so numbers in payloads, filters and id lists stay exact.
  * This class validates nothing: a value of an unexpected shape becomes ordinary nodes, which the decoders report.
- * The tree decodes exactly as Jackson's own would.
+ * The tree decodes as Jackson's own would, except that a component in JSON is rounded once, to the nearest float.
  */
 public final class RequestReader {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -101,6 +102,11 @@ public final class RequestReader {
         this.parser = parser;
     }
 
+    /** Returns a factory with the same settings, whose parsers of UTF-8 streams let {@link #read} take vectors in one pass. */
+    public static JsonFactory withFastVectors(JsonFactory settings) {
+        return new VectorParser.Factory(settings);
+    }
+
     /**
      * Reads the value that starts at the parser's current token. Thread-safe.
      *
@@ -139,12 +145,14 @@ public final class RequestReader {
 
     private JsonNode array(Shape shape) {
         ArrayNode array = NODES.arrayNode();
-        if (parser.nextToken().isNumeric() && shape.isPacked()) {
+        if (shape.isPacked()) {
             PackedArray numbers = shape == Shape.INDICES ? leadingIndices() : leadingComponents();
-            if (parser.hasToken(JsonToken.END_ARRAY)) {
+            if (parser.hasToken(JsonToken.END_ARRAY) && !numbers.isEmpty()) {
                 return numbers;
             }
             array.addAll(numbers);
+        } else {
+            parser.nextToken();
         }
         for (; !parser.hasToken(JsonToken.END_ARRAY); parser.nextToken()) {
             array.add(value(shape.element()));
@@ -152,34 +160,40 @@ public final class RequestReader {
         return array;
     }
 
+    /** Reads up to the first token that is not a number. */
     private PackedArray leadingComponents() {
-        int count = 0;
-        for (JsonToken token = parser.currentToken(); token.isNumeric(); token = parser.nextToken()) {
+        for (int count = 0; ; count++) {
+            if (parser instanceof VectorParser direct) {
+                count = direct.readComponents(components, count);
+            }
+            if (!parser.nextToken().isNumeric()) {
+                return new PackedArray.Components(Arrays.copyOf(components, count));
+            }
             if (count == components.length) {
                 components = Arrays.copyOf(components, Math.max(MIN_CAPACITY, 2 * count));
             }
-            components[count++] = float32(token);
+            // A number that is too large becomes infinite, which a vector rejects.
+            components[count] = parser instanceof CBORParser
+                    ? (float) parser.getDoubleValue()
+                    : Float.parseFloat(parser.getString());
         }
-        return new PackedArray.Components(Arrays.copyOf(components, count));
     }
 
-    /** Rounds twice, like {@link Input#float32}. A number that is too large becomes infinite, which a vector rejects. */
-    private float float32(JsonToken token) {
-        if (token == JsonToken.VALUE_NUMBER_INT || parser instanceof CBORParser) {
-            return (float) parser.getDoubleValue();
-        }
-        return FloatParser.parse(parser.getStringCharacters(), parser.getStringOffset(), parser.getStringLength());
-    }
-
+    /** Reads up to the first token that is not an index. */
     private PackedArray leadingIndices() {
-        int count = 0;
-        for (; isIndex(); parser.nextToken()) {
+        for (int count = 0; ; count++) {
+            if (parser instanceof VectorParser direct) {
+                count = direct.readIndices(indices, count);
+            }
+            parser.nextToken();
+            if (!isIndex()) {
+                return new PackedArray.Indices(Arrays.copyOf(indices, count));
+            }
             if (count == indices.length) {
                 indices = Arrays.copyOf(indices, Math.max(MIN_CAPACITY, 2 * count));
             }
-            indices[count++] = (int) parser.getLongValue();
+            indices[count] = (int) parser.getLongValue();
         }
-        return new PackedArray.Indices(Arrays.copyOf(indices, count));
     }
 
     private boolean isIndex() {

@@ -5,7 +5,10 @@ package io.grape.model.json;
  * such as {@code [{},{}]} is dozens of times larger than the text, so a limit on bytes is not enough. Not thread-safe.
  */
 public final class TreeSize {
-    /** By character outside a string. A switch would mispredict a branch for every component of a vector. */
+    /** The bits of a word that only characters from {@code @} upwards have. Vectors have few, and are taken a word at a time. */
+    private static final long LETTERS_AND_BRACKETS = 0xC0C0C0C0C0C0C0C0L;
+
+    /** By character outside a string. */
     private static final int[] TOKEN_BYTES = new int[256];
 
     static {
@@ -27,7 +30,26 @@ public final class TreeSize {
 
     /** Adds the first {@code length} bytes of an array as the next part of the text. */
     public void add(byte[] text, int length) {
-        for (int i = 0; i < length; i++) {
+        int at = 0;
+        for (; at + Long.BYTES <= length; at += Long.BYTES) {
+            long word = Decimals.word(text, at);
+            if (inString || ((word & LETTERS_AND_BRACKETS) | find(word, '"') | find(word, ':')) != 0) {
+                addBytes(text, at, at + Long.BYTES);
+            } else {
+                bytes += (long) TOKEN_BYTES[','] * Long.bitCount(find(word, ','));
+            }
+        }
+        addBytes(text, at, length);
+    }
+
+    /** Returns one bit for each occurrence of a character in a word of ASCII. */
+    private static long find(long word, char wanted) {
+        long differences = word ^ (wanted * Decimals.EACH_BYTE);
+        return ~(differences + 0x7F * Decimals.EACH_BYTE) & Decimals.HIGH_BITS;
+    }
+
+    private void addBytes(byte[] text, int from, int to) {
+        for (int i = from; i < to; i++) {
             byte b = text[i];
             if (inString) {
                 inString = escaped || b != '"';

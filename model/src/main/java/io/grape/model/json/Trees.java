@@ -29,8 +29,10 @@ public final class Trees {
 
     private static final ObjectMapper JSON = new JsonMapper();
     private static final ObjectMapper CBOR = new CBORMapper();
-    private static final ObjectWriter RESPONSES =
-            JSON.writer().with(StreamWriteFeature.USE_FAST_DOUBLE_WRITER).withAttribute(PackedPayload.VERBATIM, true);
+    private static final ObjectWriter RESPONSES = JSON.writer()
+            .with(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+            .without(StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
+            .withAttribute(PackedPayload.VERBATIM, true);
 
     static final Parsers JSON_PARSERS = Parsers.json();
     static final Parsers CBOR_PARSERS = Parsers.cbor(MAX_CBOR_TOKENS);

@@ -78,12 +78,11 @@ class RequestReaderTest {
                 "1e39",
                 "1,-1e999",
                 "1e-999",
-                "-0,-0.0",
+                "0,-0.0",
                 "1,-1",
                 "1,1.5",
                 "1,4294967296",
                 "1,99999999999999999999999",
-                "1.00000017881393421514957253748434595763683319091796875",
                 "1,"
             })
     void unusualElementsKeepTheirValuesAndErrors(String elements) {

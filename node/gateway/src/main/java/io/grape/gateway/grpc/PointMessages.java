@@ -184,9 +184,10 @@ final class PointMessages {
         switch (vector) {
             case Vector.Dense dense -> output.setDense(dense(dense.values()));
             case Vector.Sparse sparse -> {
-                Points.SparseVector.Builder message = output.getSparseBuilder();
-                for (int i = 0; i < sparse.indices().length; i++) {
-                    message.addIndices(sparse.indices()[i]).addValues(sparse.values()[i]);
+                Points.SparseVector.Builder message = output.getSparseBuilder()
+                        .setUnknownFields(packedFloats(Points.SparseVector.VALUES_FIELD_NUMBER, sparse.values()));
+                for (int index : sparse.indices()) {
+                    message.addIndices(index);
                 }
             }
             case Vector.Multi multi -> {
@@ -205,11 +206,11 @@ final class PointMessages {
         if (vector instanceof Vector.Sparse sparse) {
             // Even empty indices must be present, because they mark the vector as sparse.
             Points.SparseIndices.Builder indices = Points.SparseIndices.newBuilder();
-            for (int i = 0; i < sparse.indices().length; i++) {
-                indices.addData(sparse.indices()[i]);
-                output.addData(sparse.values()[i]);
+            for (int index : sparse.indices()) {
+                indices.addData(index);
             }
-            output.setIndices(indices);
+            output.setIndices(indices)
+                    .setUnknownFields(packedFloats(Points.VectorOutput.DATA_FIELD_NUMBER, sparse.values()));
             return;
         }
         float[][] rows =

@@ -19,6 +19,7 @@ import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.databind.JsonNode;
@@ -29,7 +30,8 @@ public final class JsonBody implements AutoCloseable {
     static final int CHUNK_BYTES = 32 << 10;
     private static final Parsers PARSERS = Parsers.json(
                     StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
-            .rejectingDuplicates();
+            .rejectingDuplicates()
+            .with(RequestReader::withFastVectors);
 
     /** The parts of Jackson's messages that name its settings, which a client cannot change. */
     private static final Pattern PARSER_SETTINGS = Pattern.compile(
@@ -69,7 +71,7 @@ public final class JsonBody implements AutoCloseable {
         // Bodies of unknown length could deadlock if they waited while holding part of the budget.
         reserve(length, Duration.ZERO);
         chunks.add(new ByteArrayInputStream(chunk, 0, count));
-        estimate(chunk, count);
+        treeSize.add(chunk, count);
         return count == CHUNK_BYTES;
     }
 
@@ -90,16 +92,6 @@ public final class JsonBody implements AutoCloseable {
         chargedBytes += missing;
     }
 
-    private void estimate(byte[] chunk, int count) {
-        for (int i = 0; i < count; i++) {
-            if (chunk[i] == 0) {
-                // The parser would take the body for UTF-16, whose tokens the estimate cannot follow.
-                throw ModelException.malformed("the body contains a NUL byte; send JSON in UTF-8");
-            }
-        }
-        treeSize.add(chunk, count);
-    }
-
     long treeBytes() {
         return treeSize.bytes();
     }
@@ -110,6 +102,10 @@ public final class JsonBody implements AutoCloseable {
             InputStream text = new SequenceInputStream(Collections.enumeration(chunks));
             return Parsers.readDocument(PARSERS.open(text, length), RequestReader::read);
         } catch (JacksonException ex) {
+            // The usual cause is UTF-16, about which the parser's message says nothing.
+            if (IntStream.range(0, length).anyMatch(at -> buffers.get(at / CHUNK_BYTES)[at % CHUNK_BYTES] == 0)) {
+                throw ModelException.malformed("the body contains a NUL byte; send JSON in UTF-8");
+            }
             throw ModelException.malformed(
                     PARSER_SETTINGS.matcher(ex.getOriginalMessage()).replaceAll("")
                             + (ex.getLocation() == null

@@ -23,6 +23,11 @@ class JsonBodyTest {
         }
     }
 
+    @Test
+    void utf16IsRejectedWithTheRemedy() {
+        assertThatThrownBy(() -> parse("{\0}\0")).hasMessage("the body contains a NUL byte; send JSON in UTF-8");
+    }
+
     private static void parse(String json) throws IOException {
         try (JsonBody body = new JsonBody(new Semaphore(1 << 20))) {
             body.readChunk(new ByteArrayInputStream(json.getBytes(UTF_8)), 1 << 20);
