@@ -239,7 +239,7 @@ final class MappedView implements StoreView {
         if (column != null && column.dense() == null) {
             prefetcher.onRead(checked(row), columnId);
         }
-        return column != null && table.hasVector(checked(row), column);
+        return column != null && table.hasVector(checked(row), sequence, column);
     }
 
     @Override
@@ -261,7 +261,7 @@ final class MappedView implements StoreView {
         table.readId(row, sequence, target);
         StoredColumn column = StoreFiles.find(columns, columnId);
         if (column != null) {
-            table.readVector(row, column, target);
+            table.readVector(row, sequence, column, target);
         }
         return target;
     }
@@ -288,7 +288,7 @@ final class MappedView implements StoreView {
     public MemorySegment value(int row, int columnId, Row scratch) {
         prefetcher.onRead(checked(row), columnId);
         MemorySegment mapped =
-                StoreFiles.find(columns, columnId) == null ? null : table.mappedBlob(row, columnId, scratch);
+                StoreFiles.find(columns, columnId) == null ? null : table.mappedBlob(row, sequence, columnId, scratch);
         if (mapped == null) {
             return StoreView.super.value(row, columnId, scratch);
         }

@@ -19,6 +19,7 @@ import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.segment.ReaderPins;
 import io.grape.vectors.segment.RecordTable;
 import io.grape.vectors.segment.RowTable;
+import io.grape.vectors.segment.RowTable.Change;
 import io.grape.vectors.segment.Scrubber;
 import io.grape.vectors.segment.StoreDamage;
 import io.grape.vectors.segment.StoreFiles;
@@ -179,27 +180,40 @@ public final class PointStore implements AutoCloseable {
      */
     @HotPath
     public void put(Row row) {
-        write(row, !columns.isEmpty());
+        put(row, false);
+    }
+
+    /**
+     * Like the other overload.
+     *
+     * @param mayReviseVectors whether a point also keeps its row if only its dense vectors are unchanged. Release 0.4.0
+     *     would read the earlier sparse vectors and multi-vectors from such a store.
+     */
+    @HotPath
+    public void put(Row row, boolean mayReviseVectors) {
+        write(row, !columns.isEmpty(), mayReviseVectors);
     }
 
     /** Like {@link #put}, but always adds a row, so that a compacted copy has one for each row that it replays. */
     @HotPath
     void append(Row row) {
-        write(row, false);
+        write(row, false, false);
     }
 
     @HotPath
-    private void write(Row row, boolean mayKeepRow) {
+    private void write(Row row, boolean mayKeepRow, boolean mayReviseVectors) {
         IdMap idMap = beginWrite();
         checkPayload(row);
         for (StoredColumn column : rows.files().columns()) {
             checkVector(row, column.column());
         }
         idMap.ensureCapacity(rows.idCount());
+        Change change;
         boolean keepsRow;
         int latest = idMap.beginUpdate(key.set(row.idHigh(), row.idLow()));
         try {
-            keepsRow = mayKeepRow && isLive(latest) && rows.hasSameVectors(latest, row);
+            change = mayKeepRow && isLive(latest) ? rows.changeTo(latest, row) : Change.ROW;
+            keepsRow = change == Change.PAYLOAD || (change == Change.BLOBS && mayReviseVectors);
             if (!keepsRow) {
                 idMap.setRow(rows.allocate(row), latest);
             }
@@ -207,7 +221,7 @@ public final class PointStore implements AutoCloseable {
             idMap.endUpdate();
         }
         if (keepsRow) {
-            rows.revise(latest, row, sequence + 1);
+            rows.revise(latest, row, change == Change.BLOBS, sequence + 1);
         } else {
             rows.append(row, latest, sequence + 1);
         }
@@ -222,10 +236,16 @@ public final class PointStore implements AutoCloseable {
      */
     @HotPath
     public boolean setPayload(Row row) {
+        return revise(row, false);
+    }
+
+    /** Applies {@link RowTable#revise} to a point, and returns whether it exists. */
+    @HotPath
+    boolean revise(Row row, boolean withVectors) {
         checkPayload(row);
         int number = findForWrite(row.idHigh(), row.idLow());
         if (number != StoreView.NO_ROW) {
-            rows.revise(number, row, sequence + 1);
+            rows.revise(number, row, withVectors, sequence + 1);
             sequence++;
         }
         return number != StoreView.NO_ROW;
@@ -596,7 +616,7 @@ public final class PointStore implements AutoCloseable {
         return rows.rowCount();
     }
 
-    /** Returns the number of rows or of payload revisions, whichever is larger. Neither can exceed 2^31 - 1. */
+    /** Returns the number of rows or of revisions, whichever is larger. Neither can exceed 2^31 - 1. */
     @HotPath
     public long recordCount() {
         return Math.max(rows.rowCount(), rows.files().revisions().count());

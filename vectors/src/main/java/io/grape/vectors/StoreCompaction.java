@@ -165,7 +165,8 @@ public final class StoreCompaction {
             target.append(table.read(nextRow++, Math.max(sequence, startSequence), files.columns(), row));
             nextDeletion += deletedAt == sequence ? 1 : 0;
         } else if (sequence == revisedAt) {
-            target.setPayload(table.readRevision(nextRevision++, row));
+            boolean hasVectors = table.readRevision(nextRevision++, row);
+            target.revise(row, hasVectors);
         } else {
             table.readId((int) files.deletions().get(nextDeletion++, StoreFiles.ROW), sequence, row);
             target.delete(row.idHigh(), row.idLow());

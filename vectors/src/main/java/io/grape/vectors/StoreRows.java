@@ -101,6 +101,17 @@ final class StoreRows implements RowVectors {
         return records.get(row, StoreFiles.SEQUENCE);
     }
 
+    @HotPath
+    @Override
+    public int predecessor(int row) {
+        int previous = (int) records.get(row, StoreFiles.PREVIOUS_ROW);
+        return vectors.has(row)
+                        && vectors.has(previous)
+                        && vectors.unverifiedChecksum(previous) == vectors.unverifiedChecksum(row)
+                ? previous
+                : -1;
+    }
+
     @Override
     public int deletionCount(long sequence) {
         return table.files().deletions().countUpTo(StoreFiles.SEQUENCE, sequence);

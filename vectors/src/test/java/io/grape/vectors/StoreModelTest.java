@@ -93,7 +93,7 @@ class StoreModelTest {
                             row.copyValue(model.get(id), column.id());
                         }
                     }
-                    store.put(row);
+                    store.put(row, random.nextInt(4) > 0);
                     model.put(id, row);
                 }
                 default -> {

@@ -49,6 +49,9 @@ class StoreSalvageTest {
             store.put(point(0, 2));
             store.put(point(20, 2).putDense(LATE, new float[] {3, 4}));
             store.setPayload(point(1, 3));
+            store.put(point(3, 1).version(3).putSparse(SPARSE, new int[] {7}, new float[] {2}), true);
+            store.put(point(4, 1).version(3).remove(SPARSE.id()), true);
+            store.setPayload(point(4, 3));
             store.delete(0, 2);
             manifest = store.captureManifest(3);
             StoreView view = store.writerView();
@@ -81,7 +84,7 @@ class StoreSalvageTest {
         Files.write(rows, Arrays.copyOf(Files.readAllBytes(rows), 64 + 10 * 64));
         Files.delete(directory.resolve("revisions-0"));
 
-        assertThat(salvage(manifest)).isEqualTo(new StoreSalvage.Losses(0, 6, 1, 1));
+        assertThat(salvage(manifest)).isEqualTo(new StoreSalvage.Losses(0, 6, 1, 4));
         assertThat(salvaged).containsEntry(0L, expected.get(0L)).containsKey(2L);
     }
 

@@ -54,6 +54,35 @@ class UnchangedVectorsTest {
     }
 
     @Test
+    void changingASparseOrMultiVectorKeepsTheRow() {
+        Column sparse = TestRows.COLUMNS.get(3);
+        Column multi = TestRows.COLUMNS.get(4);
+        store.put(point(1, 2, 3, 4, 5), true);
+        store.put(point(1, 2, 3, 4, 5).putSparse(sparse, new int[] {7}, new float[] {1}), true);
+        store.setPayload(point(1, 2, 3, 4, 5).putPayload(new byte[] {1}));
+        store.publish();
+        try (StoreView earlier = store.newView().begin()) {
+            store.put(point(1, 2, 3, 4, 5).putMulti(multi, new float[][] {{1, 2, 3}}), true);
+            store.publish();
+
+            assertThat(store.rowCount()).isEqualTo(1);
+            assertThat(read(0).columnIds()).containsExactlyInAnyOrder(DENSE.id(), multi.id());
+            assertThat(store.stateHash()).isEqualTo(read(0).digest());
+            assertThat(earlier.read(0, new Row()).sparseIndices(sparse)).containsExactly(7);
+            assertThat(earlier.value(0, multi.id(), new Row()).byteSize()).isZero();
+        }
+    }
+
+    @Test
+    void changingASparseVectorAddsARowWhileAnOlderReleaseMayReadTheFiles() {
+        store.put(point(1, 2, 3, 4, 5), false);
+        store.put(point(1, 2, 3, 4, 5).putSparse(TestRows.COLUMNS.get(3), new int[] {7}, new float[] {1}), false);
+        store.publish();
+
+        assertThat(store.rowCount()).isEqualTo(2);
+    }
+
+    @Test
     void pointRepeatedWithinABatchKeepsItsRow() {
         store.put(point(1, 2, 3, 4, 5));
         store.put(point(1, 2, 3, 4, 5));

@@ -67,7 +67,7 @@ final class MemoryStore implements CollectionStore {
     }
 
     @Override
-    public void put(Row row) {
+    public void put(Row row, int featureVersion) {
         int replaced = markDeleted(row.idHigh(), row.idLow());
         Key key = new Key(row.idHigh(), row.idLow());
         Slot slot = new Slot();

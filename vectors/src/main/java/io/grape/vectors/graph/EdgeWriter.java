@@ -23,6 +23,9 @@ final class EdgeWriter {
     /** A hub is the nearest neighbor of many nodes, and needs the rest of its list for navigation. */
     private static final int MAX_ANCHORED_NODES = 20;
 
+    /** Where a deleted node has the edge to the node that took its place. */
+    private static final int SUCCESSOR_SLOT = MAX_DEGREE - 1;
+
     private final NodeFiles nodes;
     private final NodeLocks locks;
     private final RowVectors rows;
@@ -278,6 +281,62 @@ final class EdgeWriter {
             }
         } finally {
             locks.unlock(node);
+        }
+    }
+
+    /** Copies the list of a deleted node to a new node with the same vector, and links the former to the latter. */
+    @HotPath
+    void succeed(int old, int node) {
+        locks.lock(old);
+        try {
+            int evictableSlots = nodes.readList(old, neighbors);
+            long links = nodes.linksAddress(nodes.baseAddressesAcquire(), node);
+            for (int slot = 0; slot < MAX_DEGREE; slot++) {
+                if (neighbors[slot] >= 0) {
+                    NodeFiles.setEdgeRelease(
+                            AddressSpace.ALL, links, slot, neighbors[slot], (evictableSlots & 1 << slot) != 0);
+                    // The old node loses the edge in that slot.
+                    if (slot != SUCCESSOR_SLOT) {
+                        nodes.addInEdge(neighbors[slot]);
+                    }
+                }
+            }
+            nodes.setDiverseSlots(node, nodes.diverseSlots(old));
+            nodes.addInEdge(node);
+            NodeFiles.setNeighborRelease(
+                    AddressSpace.ALL, nodes.linksAddress(nodes.baseAddressesAcquire(), old), SUCCESSOR_SLOT, node);
+        } finally {
+            locks.unlock(old);
+        }
+    }
+
+    /** Returns the node that {@link #succeed} linked a node to. Without one, returns another neighbor or -1. */
+    @HotPath
+    int possibleSuccessor(int node) {
+        return nodes.neighbor(AddressSpace.ALL, nodes.linksAddress(nodes.baseAddressesAcquire(), node), SUCCESSOR_SLOT);
+    }
+
+    /** Moves an edge, if it exists, to a node with the same vector. */
+    @HotPath
+    void move(int from, int oldTarget, int newTarget) {
+        locks.lock(from);
+        try {
+            long links = nodes.linksAddress(nodes.baseAddressesAcquire(), from);
+            int slot = slotOf(AddressSpace.ALL, links, oldTarget);
+            if (slot == MAX_DEGREE) {
+                return;
+            }
+            int duplicate = slotOf(AddressSpace.ALL, links, newTarget);
+            NodeFiles.setEdgeRelease(
+                    AddressSpace.ALL, links, slot, newTarget, NodeFiles.isEvictable(AddressSpace.ALL, links, slot));
+            if (duplicate == MAX_DEGREE) {
+                nodes.addInEdge(newTarget);
+            } else {
+                NodeFiles.setNeighborRelease(AddressSpace.ALL, links, Math.max(slot, duplicate), -1);
+            }
+            nodes.removeInEdge(oldTarget);
+        } finally {
+            locks.unlock(from);
         }
     }
 

@@ -38,6 +38,9 @@ public final class GraphInserter implements AutoCloseable {
     /** A node is an outlier if fewer than this many of its neighbors are in the newer half of the graph. */
     private static final int MIN_NEWER_NEIGHBORS = 4;
 
+    /** This many of a replaced node's nearest neighbors keep their edges to it, for searches of earlier snapshots. */
+    private static final int KEPT_EDGES = 3;
+
     private static final int RANDOM_CANDIDATES = 16;
 
     /** Allows for the rows that are deleted or have no vector. */
@@ -92,7 +95,7 @@ public final class GraphInserter implements AutoCloseable {
         boolean live = rows.isLiveAt(node, sequence);
         growthSample = DistanceGrowth.NO_SAMPLE;
         try {
-            if (live) {
+            if (live && !takeOver(node, sequence)) {
                 insert(node, sequence);
             }
             for (int older = node; older > 0 && older % REFRESH_GROWTH == 0; older /= REFRESH_GROWTH) {
@@ -135,6 +138,56 @@ public final class GraphInserter implements AutoCloseable {
         addReverseEdges(node);
         if (nodes.inDegree(node) == 0) {
             writer.ensureIncomingEdge(node, selector);
+        }
+    }
+
+    /**
+     * Gives a node the place of its {@linkplain RowVectors#predecessor predecessor} without a search, unless there is none
+     * in the graph. Edges to the predecessor from nodes other than its neighbors are unknown, so it gets an edge to
+     * this node until a consolidation moves them.
+     */
+    @HotPath
+    private boolean takeOver(int node, long sequence) {
+        int old = rows.predecessor(node);
+        long removedSequence = graph.consolidation().sequence();
+        if (old < 0
+                || old >= graph.indexedAcquire()
+                || !rows.isLiveAt(old, removedSequence)
+                || !nodes.hasNeighbors(old)) {
+            return false;
+        }
+        writeCode(node);
+        writer.succeed(old, node);
+        followSuccessors(node, sequence);
+        repair(node, removedSequence);
+        long links = nodes.linksAddress(nodes.baseAddressesAcquire(), node);
+        for (int slot = KEPT_EDGES; slot < MAX_DEGREE; slot++) {
+            int neighbor = nodes.neighbor(AddressSpace.ALL, links, slot);
+            if (neighbor >= 0) {
+                writer.move(neighbor, old, node);
+            }
+        }
+        // After a crash, the predecessor itself may be unreachable.
+        if (nodes.inDegree(node) <= 1) {
+            reinsert(node, sequence);
+        }
+        return true;
+    }
+
+    /** Moves a node's edges from the nodes that are deleted as of a sequence number to those that took their place. */
+    @HotPath
+    private void followSuccessors(int node, long sequence) {
+        long links = nodes.linksAddress(nodes.baseAddressesAcquire(), node);
+        for (int slot = 0; slot < MAX_DEGREE; slot++) {
+            int neighbor = nodes.neighbor(AddressSpace.ALL, links, slot);
+            while (neighbor >= 0 && !rows.isLiveAt(neighbor, sequence)) {
+                int successor = writer.possibleSuccessor(neighbor);
+                if (successor <= neighbor || successor == node || rows.predecessor(successor) != neighbor) {
+                    break;
+                }
+                writer.move(node, neighbor, successor);
+                neighbor = successor;
+            }
         }
     }
 
@@ -287,6 +340,7 @@ public final class GraphInserter implements AutoCloseable {
      * @param sequence sequence number at which deletions are evaluated
      */
     void repair(int node, long sequence) {
+        followSuccessors(node, sequence);
         repair.compute(node, node);
         if (repair.lostSlots() != 0) {
             writer.redirect(node, repair);

@@ -62,6 +62,11 @@ public interface RowVectors {
     /** Returns the sequence number at which the row was replaced or deleted, or {@link #LATEST} if it is live. */
     long deletedAt(int row);
 
+    /** Returns the previous row of the same point if its vector has the same checksum, and otherwise -1. */
+    default int predecessor(int row) {
+        return -1;
+    }
+
     /** Returns the number of rows that were replaced or deleted up to a published sequence number. */
     int deletionCount(long sequence);
 

@@ -118,7 +118,7 @@ public interface StoreView extends AutoCloseable {
     }
 
     /**
-     * Reports the rows that were appended, deleted, replaced or given a new payload after a sequence number and up to
+     * Reports the rows that were appended, deleted, replaced or revised after a sequence number and up to
      * this snapshot, in time proportional to their number. The order is unspecified and rows may repeat.
      */
     void forEachChangedRow(long afterSequence, IntConsumer action);

@@ -213,9 +213,8 @@ public final class RowPrefetcher {
         return isOnDisk;
     }
 
-    /** A revision replaces only the payload. */
     @HotPath
     private long recordOf(int row, boolean isPayload) {
-        return isPayload ? table.recordAt(row, RowTable.LATEST) : files.rows().verify(row);
+        return isPayload ? table.recordAt(row, RowTable.LATEST) : table.vectorRecordAt(row, RowTable.LATEST);
     }
 }

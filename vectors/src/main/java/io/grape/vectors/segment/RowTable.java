@@ -214,6 +214,12 @@ public final class RowTable implements AutoCloseable {
         return rows.verify(row);
     }
 
+    /** Returns the verified revision or row record that has a row's other blobs in a snapshot. */
+    @HotPath
+    long vectorRecordAt(int row, long sequence) {
+        return latestRevision(row) < 0 ? rows.verify(row) : files.vectorRecord(recordAt(row, sequence), row);
+    }
+
     /** Returns the version of a row in a snapshot. */
     @HotPath
     public long version(int row, long sequence) {
@@ -228,15 +234,15 @@ public final class RowTable implements AutoCloseable {
 
     /** Summarizes a row in a snapshot. Reads the headers of its blobs only if their recorded checksum may be stale. */
     public RowSummary summarize(int row, long sequence, StoredColumn[] columns) {
-        long original = rows.verify(row);
         long latest = recordAt(row, sequence);
+        long vectors = files.vectorRecord(latest, row);
         boolean isStale = row < staleChecksumRows;
         int checksum = isStale ? readChecksum(latest, row, Row.PAYLOAD) : blobChecksum(row, sequence);
-        long bytes = Math.max(StoreFiles.blobBytes(original), StoreFiles.blobBytes(latest));
+        long bytes = Math.max(StoreFiles.blobBytes(vectors), StoreFiles.blobBytes(latest));
         for (StoredColumn column : columns) {
             DenseVectors dense = column.dense();
             if (dense == null) {
-                checksum += isStale ? readChecksum(original, row, column.id()) : 0;
+                checksum += isStale ? readChecksum(vectors, row, column.id()) : 0;
             } else if (dense.has(row)) {
                 checksum += checksum(row, dense);
                 bytes += column.column().vectorBytes();
@@ -267,10 +273,18 @@ public final class RowTable implements AutoCloseable {
         return readRecord(recordAt(row, sequence), row, target);
     }
 
-    /** Resets {@code target} to the id, version and payload of a revision. */
-    public Row readRevision(int revision, Row target) {
+    /** Resets {@code target} to what a revision replaces, and returns whether that includes the blobs of all columns. */
+    public boolean readRevision(int revision, Row target) {
         long record = revisions.verify(revision);
-        return readRecord(record, (int) field(record, ROW), target);
+        int row = (int) field(record, ROW);
+        readRecord(record, row, target);
+        boolean hasVectors = files.vectorRecord(record, row) == record;
+        for (StoredColumn column : files.columns()) {
+            if (hasVectors && column.dense() == null) {
+                readBlob(record, row, column.id(), target);
+            }
+        }
+        return hasVectors;
     }
 
     @HotPath
@@ -281,18 +295,18 @@ public final class RowTable implements AutoCloseable {
 
     /** Adds a row's value in a column, if it has one, to a target that has the row's id. */
     @HotPath
-    public void readVector(int row, StoredColumn column, Row target) {
+    public void readVector(int row, long sequence, StoredColumn column, Row target) {
         DenseVectors dense = column.dense();
         if (dense != null) {
             readDense(row, dense, target);
         } else {
-            readBlob(rows.verify(row), row, column.id(), target);
+            readBlob(vectorRecordAt(row, sequence), row, column.id(), target);
         }
     }
 
     /** Returns a verified sparse or multi-vector value without copying it, or null if there is none in one piece. */
-    public @Nullable MemorySegment mappedBlob(int row, int columnId, Row scratch) {
-        long record = rows.verify(row);
+    public @Nullable MemorySegment mappedBlob(int row, long sequence, int columnId, Row scratch) {
+        long record = vectorRecordAt(row, sequence);
         files.readId(row, scratch);
         try {
             long blob = findBlob(record, columnId);
@@ -326,16 +340,16 @@ public final class RowTable implements AutoCloseable {
     public Row read(int row, long sequence, StoredColumn[] columns, Row target) {
         readPayload(row, sequence, target);
         for (StoredColumn column : columns) {
-            readVector(row, column, target);
+            readVector(row, sequence, column, target);
         }
         return target;
     }
 
     /** Returns whether a row has a value in a column. */
-    public boolean hasVector(int row, StoredColumn column) {
+    public boolean hasVector(int row, long sequence, StoredColumn column) {
         DenseVectors dense = column.dense();
         if (dense == null) {
-            long record = rows.verify(row);
+            long record = vectorRecordAt(row, sequence);
             try {
                 return findBlob(record, column.id()) != BlobLog.NONE;
             } catch (VectorsException mismatch) {
@@ -349,29 +363,48 @@ public final class RowTable implements AutoCloseable {
         return true;
     }
 
+    /** What a write has to replace. */
+    public enum Change {
+        /** Only the version and the payload. */
+        PAYLOAD,
+        /** Also sparse vectors or multi-vectors, while the point has dense vectors and keeps them. */
+        BLOBS,
+        /** The whole row. */
+        ROW
+    }
+
     /**
-     * Returns whether a row has exactly the vectors of {@code other}, a row of the same point. Values are read only if
-     * their checksums are equal. Writer thread only.
+     * Compares the vectors of a row with those of {@code other}, a row of the same point. Values are read only if their
+     * checksums are equal. Writer thread only.
      */
     @HotPath
-    public boolean hasSameVectors(int row, Row other) {
+    public Change changeTo(int row, Row other) {
+        boolean hasDenseVector = false;
+        boolean hasSameBlobs = true;
         try {
             for (StoredColumn column : files.columns()) {
-                if (!hasSameVector(row, column, other)) {
-                    return false;
+                Column.Kind kind = column.column().kind();
+                hasDenseVector |= kind == Column.Kind.DENSE && other.has(column.id());
+                if (kind == Column.Kind.SPARSE || kind == Column.Kind.MULTI) {
+                    hasSameBlobs = hasSameBlobs && hasSameVector(row, column, other);
+                } else if (!hasSameVector(row, column, other)) {
+                    return Change.ROW;
                 }
             }
-            return true;
         } catch (VectorsException damaged) {
             // Overwriting is how a damaged vector is repaired, so it must succeed. The scrub reports the old row.
-            return false;
+            return Change.ROW;
         }
+        if (hasSameBlobs) {
+            return Change.PAYLOAD;
+        }
+        return hasDenseVector ? Change.BLOBS : Change.ROW;
     }
 
     @HotPath
     private boolean hasSameVector(int row, StoredColumn column, Row other) {
         DenseVectors dense = column.dense();
-        long blob = dense == null ? findBlob(rows.verify(row), column.id()) : BlobLog.NONE;
+        long blob = dense == null ? findBlob(vectorRecordAt(row, LATEST), column.id()) : BlobLog.NONE;
         boolean isStored = dense == null ? blob != BlobLog.NONE : dense.has(row);
         if (!isStored || !other.has(column.id())) {
             return isStored == other.has(column.id());
@@ -423,17 +456,23 @@ public final class RowTable implements AutoCloseable {
         files.deletions().array().allocate(count, false);
         deletedAt.ensureCapacity(count);
         latestRevisions.ensureCapacity(count);
-        long blobWords = BlobLog.wordsFor(row, Row.PAYLOAD);
         for (StoredColumn column : files.columns()) {
             DenseVectors dense = column.dense();
             if (dense != null) {
                 dense.allocate();
-            } else {
-                blobWords += BlobLog.wordsFor(row, column.id());
             }
         }
-        blobs.allocate(blobWords);
+        blobs.allocate(blobWords(row));
         return count - 1;
+    }
+
+    @HotPath
+    private long blobWords(Row row) {
+        long words = BlobLog.wordsFor(row, Row.PAYLOAD);
+        for (StoredColumn column : files.columns()) {
+            words += column.dense() == null ? BlobLog.wordsFor(row, column.id()) : 0;
+        }
+        return words;
     }
 
     /**
@@ -444,23 +483,18 @@ public final class RowTable implements AutoCloseable {
     @HotPath
     public void append(Row row, int previousRow, long sequence) {
         long blobStart = blobs.end();
-        int blobChecksum = row.checksum(Row.PAYLOAD);
         appendPayload(row);
+        int blobChecksum = row.checksum(Row.PAYLOAD) + appendVectorBlobs(row);
         for (StoredColumn column : files.columns()) {
             DenseVectors dense = column.dense();
             if (dense != null) {
                 dense.append(row);
-            } else {
-                blobs.append(row, column.id());
-                blobChecksum += row.checksum(column.id());
-            }
-            if (row.has(column.id())) {
-                column.count(1, row.checksum(column.id()), dense == null ? BlobLog.wordsFor(row, column.id()) : 0);
+                column.count(row.has(column.id()) ? 1 : 0, row.checksum(column.id()), 0);
             }
         }
         rows.begin()
                 .set(SEQUENCE, sequence)
-                .set(PREVIOUS_ROW, withBlobChecksum(previousRow, blobChecksum))
+                .set(PREVIOUS_ROW, pack(previousRow, blobChecksum))
                 .set(VERSION, row.version())
                 .set(BLOB_START, blobStart)
                 .set(BLOB_END, blobs.end())
@@ -474,23 +508,39 @@ public final class RowTable implements AutoCloseable {
         }
     }
 
-    /** Gives a live row the version and payload of {@code source}. Fails like {@link #allocate}. */
+    /**
+     * Gives a live row the version and payload of {@code source}. Fails like {@link #allocate}.
+     *
+     * @param withVectors whether the row also gets all other values of the source except dense vectors
+     */
     @HotPath
-    public void revise(int row, Row source, long sequence) {
+    public void revise(int row, Row source, boolean withVectors, long sequence) {
         revisions.array().allocate(Math.incrementExact(revisions.count()), false);
-        blobs.allocate(BlobLog.wordsFor(source, Row.PAYLOAD));
+        blobs.allocate(withVectors ? blobWords(source) : BlobLog.wordsFor(source, Row.PAYLOAD));
+        int previous = latestRevision(row);
+        int vectorRevision =
+                previous < 0 ? -1 : StoreFiles.vectorRevision(revisions.get(previous, StoreFiles.VECTOR_REVISION));
         int oldPayloadChecksum = subtractPayload(row);
-        int blobChecksum = blobChecksum(row, LATEST) - oldPayloadChecksum + source.checksum(Row.PAYLOAD);
+        int vectorChecksum = blobChecksum(row, LATEST) - oldPayloadChecksum;
         long blobStart = blobs.end();
         appendPayload(source);
+        if (withVectors) {
+            for (StoredColumn column : files.columns()) {
+                if (column.dense() == null) {
+                    subtractVector(row, column);
+                }
+            }
+            vectorChecksum = appendVectorBlobs(source);
+            vectorRevision = revisions.count();
+        }
         revisions
                 .begin()
                 .set(SEQUENCE, sequence)
-                .set(ROW, withBlobChecksum(row, blobChecksum))
+                .set(ROW, pack(row, vectorChecksum + source.checksum(Row.PAYLOAD)))
                 .set(VERSION, source.version())
                 .set(BLOB_START, blobStart)
                 .set(BLOB_END, blobs.end())
-                .set(PREVIOUS_REVISION, latestRevision(row))
+                .set(PREVIOUS_REVISION, vectorRevision < 0 ? previous : pack(previous, vectorRevision + 1))
                 .append();
         INTS.setRelease(AddressSpace.ALL, latestRevisions.address(row), revisions.count());
     }
@@ -514,7 +564,7 @@ public final class RowTable implements AutoCloseable {
     @HotPath
     private void subtractVector(int row, StoredColumn column) {
         DenseVectors dense = column.dense();
-        long record = rows.verify(row);
+        long record = vectorRecordAt(row, LATEST);
         try {
             long blob = dense == null ? findBlob(record, column.id()) : BlobLog.NONE;
             if (blob != BlobLog.NONE) {
@@ -534,9 +584,23 @@ public final class RowTable implements AutoCloseable {
         pointHash += RowHash.ofPoint(row.idHigh(), row.idLow(), row.version(), row.checksum(Row.PAYLOAD));
     }
 
+    /** Appends the blobs of a row other than the payload, and returns the sum of their checksums. */
     @HotPath
-    private static long withBlobChecksum(int row, int blobChecksum) {
-        return (long) blobChecksum << Integer.SIZE | Integer.toUnsignedLong(row);
+    private int appendVectorBlobs(Row row) {
+        int checksum = 0;
+        for (StoredColumn column : files.columns()) {
+            if (column.dense() == null && row.has(column.id())) {
+                blobs.append(row, column.id());
+                column.count(1, row.checksum(column.id()), BlobLog.wordsFor(row, column.id()));
+                checksum += row.checksum(column.id());
+            }
+        }
+        return checksum;
+    }
+
+    @HotPath
+    private static long pack(int lowerHalf, int upperHalf) {
+        return (long) upperHalf << Integer.SIZE | Integer.toUnsignedLong(lowerHalf);
     }
 
     /** Removes a row's payload from the totals, and returns its checksum. */

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The upper half of field 1 of a row or revision is the sum of the checksums of the blobs that the point then has, so
  * points can be compared without reading the blob log.
  *
- * <p>A revision replaces the version and payload of a row. Replacing a whole row appends a row and a deletion with
+ * <p>A revision replaces the version and payload of a row, and may also replace all its other blobs. The upper half of its
+ * field 5 is the number, plus one, of the latest such revision of the row, or at most 0 if there is none. Replacing a whole row appends a row and a deletion with
  * the same sequence number. Single writer; readers must hold a pin.
  */
 public final class StoreFiles implements AutoCloseable {
@@ -53,6 +54,7 @@ public final class StoreFiles implements AutoCloseable {
     static final int BLOB_START = 3;
     static final int BLOB_END = 4;
     static final int PREVIOUS_REVISION = 5;
+    static final int VECTOR_REVISION = 5;
     static final int ROW_BYTES = 64;
     static final int REVISION_BYTES = 56;
     static final int DELETION_BYTES = 24;
@@ -130,7 +132,7 @@ public final class StoreFiles implements AutoCloseable {
         return deletions;
     }
 
-    /** Returns the payload revisions, in order of sequence number. */
+    /** Returns the revisions, in order of sequence number. */
     @HotPath
     public RecordTable revisions() {
         return revisions;
@@ -201,6 +203,20 @@ public final class StoreFiles implements AutoCloseable {
                 RecordTable.field(record, VERSION));
     }
 
+    /** Returns the revision that holds the sparse vectors and multi-vectors, or a negative number if the row does. */
+    @HotPath
+    static int vectorRevision(long field) {
+        return (int) (field >> Integer.SIZE) - 1;
+    }
+
+    /** Given a verified row or revision record, returns the one that holds the point's blobs other than the payload. */
+    @HotPath
+    long vectorRecord(long record, int row) {
+        long original = rows.verify(row);
+        int revision = record == original ? -1 : vectorRevision(RecordTable.field(record, VECTOR_REVISION));
+        return revision < 0 ? original : revisions.verify(revision);
+    }
+
     /** Returns the size of the blobs of a verified row or revision record. */
     static long blobBytes(long record) {
         return (RecordTable.field(record, BLOB_END) - RecordTable.field(record, BLOB_START)) * Long.BYTES;
@@ -224,8 +240,9 @@ public final class StoreFiles implements AutoCloseable {
                 checksum += blobs.checksum(position);
                 hasZeroPadding &= blobs.hasZeroPadding(position);
             }
-            // Finds valid blobs of another history. The sum of a revision also covers blobs that are stored elsewhere.
-            if (record == rows.verify(row)
+            // Finds valid blobs of another history. The sum of a payload revision also covers blobs that are stored
+            // elsewhere.
+            if (record == vectorRecord(record, row)
                     && checksum != (int) (RecordTable.field(record, BLOB_CHECKSUM) >>> Integer.SIZE)) {
                 throw blobs.array().checksumMismatch(start);
             }

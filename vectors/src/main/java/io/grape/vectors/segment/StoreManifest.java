@@ -83,7 +83,7 @@ public record StoreManifest(
      *
      * @param rows number of rows
      * @param deletions number of rows that are deleted or replaced
-     * @param revisions number of payload revisions
+     * @param revisions number of revisions
      * @param ids number of distinct ids among all rows
      * @param blobWords length of the blob log, in 8-byte words
      * @param livePayloadWords the part of it that holds current payloads

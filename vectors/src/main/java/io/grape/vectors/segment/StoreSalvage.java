@@ -10,6 +10,7 @@ import static io.grape.vectors.segment.SegmentLayout.VECTORS;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -42,7 +43,7 @@ public final class StoreSalvage implements AutoCloseable {
      * @param points live points with a damaged payload or vector
      * @param rows rows that may be live, and whose ids are unknown
      * @param deletions deletions of unknown rows, which therefore appear to be live
-     * @param revisions payload changes of unknown rows, which may therefore have an earlier payload
+     * @param revisions revisions of unknown rows, which may therefore have earlier values other than dense vectors
      */
     public record Losses(int points, int rows, int deletions, int revisions) {
         /** Returns the sum of all counts. */
@@ -152,8 +153,11 @@ public final class StoreSalvage implements AutoCloseable {
         if (!readBlob(latest, Row.PAYLOAD, point)) {
             damaged.add(Row.PAYLOAD);
         }
+        int revision =
+                Arrays.equals(record, latest) ? -1 : StoreFiles.vectorRevision(latest[StoreFiles.VECTOR_REVISION]);
+        long[] vectors = revision < 0 ? record : revisions.record(REVISIONS, revision);
         for (int columnId : blobColumns) {
-            if (!readBlob(record, columnId, point)) {
+            if (vectors == null || !readBlob(vectors, columnId, point)) {
                 damaged.add(columnId);
             }
         }

@@ -92,7 +92,8 @@ final class RecoveredStore {
                     losses.deletions() + " deletions" + where + " are lost, so deleted points may have reappeared");
         }
         if (losses.revisions() > 0) {
-            problems.add(losses.revisions() + " payload changes" + where + " are lost, so payloads may be stale");
+            problems.add(losses.revisions() + " revisions" + where
+                    + " are lost, so payloads, sparse vectors and multi-vectors may be stale");
         }
     }
 

@@ -48,7 +48,7 @@ public final class PointDraft {
         DELETE,
         /** Only the payload and version change, so the vectors are neither rewritten nor indexed again. */
         PAYLOAD,
-        /** The whole point is written. */
+        /** The whole point is given to the store, which keeps what it can. */
         ROW
     }
 

@@ -76,7 +76,7 @@ public final class DataStateMachine extends StateMachine {
     /** Returns the writer for the entry that is being applied. */
     @HotPath
     PointWriter beginWrite(Collection collection, long index) {
-        return writer.begin(collection, index);
+        return writer.begin(collection, index, featureVersion());
     }
 
     @Override

@@ -17,6 +17,7 @@ final class PointWriter {
     private @Nullable Collection target;
     private int collectionId;
     private long index;
+    private int featureVersion;
     private long changedPoints;
 
     PointWriter(OwnedShards shards) {
@@ -25,7 +26,8 @@ final class PointWriter {
 
     /** Starts the entry at a log index, and returns this writer. */
     @HotPath
-    PointWriter begin(Collection collection, long entryIndex) {
+    PointWriter begin(Collection collection, long entryIndex, int activeFeatureVersion) {
+        featureVersion = activeFeatureVersion;
         target = collection;
         collectionId = collection.id();
         index = entryIndex;
@@ -40,7 +42,7 @@ final class PointWriter {
 
     @HotPath
     void put(Row row) {
-        store().put(row);
+        store().put(row, featureVersion);
         onChanged(row.idHigh(), row.idLow(), row.valueBytes());
     }
 

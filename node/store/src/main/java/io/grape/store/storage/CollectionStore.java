@@ -1,5 +1,6 @@
 package io.grape.store.storage;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.query.index.StoreIndex;
@@ -22,9 +23,18 @@ import java.util.function.Consumer;
  * unless noted otherwise.
  */
 public interface CollectionStore extends AutoCloseable {
-    /** Inserts a point, or replaces the point with the same id. Values of unknown columns are ignored. */
+    /**
+     * Inserts a point, or replaces the point with the same id. Values of unknown columns are ignored.
+     *
+     * @param featureVersion the group's active version; every release that supports it can read the files afterwards
+     */
     @HotPath
-    void put(Row row);
+    void put(Row row, int featureVersion);
+
+    /** Like the other overload, in a form that every supported release can read. */
+    default void put(Row row) {
+        put(row, FeatureVersion.BASELINE);
+    }
 
     /** Gives an existing point the version and payload of {@code row}, and returns whether the point exists. */
     boolean setPayload(Row row);

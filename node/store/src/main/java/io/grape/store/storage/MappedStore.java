@@ -1,5 +1,6 @@
 package io.grape.store.storage;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.query.index.StoreIndex;
@@ -99,8 +100,8 @@ public final class MappedStore implements CollectionStore {
     }
 
     @Override
-    public void put(Row row) {
-        store.put(row);
+    public void put(Row row, int featureVersion) {
+        store.put(row, featureVersion >= FeatureVersion.V5);
     }
 
     @Override

@@ -6,8 +6,10 @@ import static io.grape.model.update.Selector.where;
 import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -254,6 +256,24 @@ class UpdateHandlerTest {
         assertThat(payload(1)).isEqualTo("{a:1}");
         update(Update.upsert(Point.of(1)));
         assertThat(read(1).encodedLength()).isEqualTo(Row.HEADER_BYTES);
+    }
+
+    @Test
+    void changedMultiVectorKeepsTheRowOnceNoMemberCanRollBack() {
+        update(Update.upsert(point(1, 0)));
+        update(Update.updateVectors(Point.of(1).vector("m", 1, 2)));
+        assertThat(view.begin().rowCount()).isEqualTo(2);
+
+        var activate = new ActivateFeatureVersionEncoder()
+                .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
+                .featureVersion(FeatureVersion.V5);
+        machine.apply(++index, EntryType.COMMAND.value(), activate.buffer(), 0, activate.limit());
+        update(Update.updateVectors(Point.of(1).vector("m", 3, 4)));
+        assertThat(read(1).multi(column("m"))).isDeepEqualTo(new float[][] {{3, 4}});
+        update(Update.deleteVectors(ALL, "m"));
+
+        assertThat(read(1).has(column("m").id())).isFalse();
+        assertThat(view.begin().rowCount()).isEqualTo(2);
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.util.List;
 /** An always-empty store that accepts deletes. */
 public class EmptyStore implements CollectionStore {
     @Override
-    public void put(Row row) {}
+    public void put(Row row, int featureVersion) {}
 
     @Override
     public boolean setPayload(Row row) {
