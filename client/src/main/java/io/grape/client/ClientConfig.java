@@ -2,6 +2,7 @@ package io.grape.client;
 
 import io.grape.client.internal.session.ClientNetwork;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.LocalLink;
 import io.grape.codecs.Sequences;
 import io.grape.codecs.sbe.ErrorCode;
 import java.nio.file.Path;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code busy-spin}
  * @param credentials opaque bytes for the node's authenticator, such as an API key
  * @param missingQuorum see {@link Builder#failWithoutQuorum}
+ * @param localLink see {@link Builder#localLink}
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record ClientConfig(
@@ -59,7 +61,8 @@ public record ClientConfig(
         boolean pinned,
         String idleStrategy,
         byte[] credentials,
-        IntFunction<@Nullable String> missingQuorum) {
+        IntFunction<@Nullable String> missingQuorum,
+        @Nullable LocalLink localLink) {
 
     /**
      * The upper bound of {@link #maxInFlight()}, equal to the size of the cluster's per-client deduplication window.
@@ -157,6 +160,7 @@ public record ClientConfig(
         builder.idleStrategy = idleStrategy;
         builder.credentials = credentials;
         builder.missingQuorum = missingQuorum;
+        builder.localLink = localLink;
         return builder;
     }
 
@@ -177,6 +181,7 @@ public record ClientConfig(
         private String idleStrategy = "backoff";
         private byte[] credentials = new byte[0];
         private IntFunction<@Nullable String> missingQuorum = groupId -> null;
+        private @Nullable LocalLink localLink;
 
         private Builder() {}
 
@@ -375,6 +380,17 @@ public record ClientConfig(
         }
 
         /**
+         * Lets a client inside a node execute blocking reads on the calling thread, if that node can serve them.
+         *
+         * @param link the link of the node at the endpoint {@code "ipc"}, or null to send every read through a session
+         * @return this builder
+         */
+        public Builder localLink(@Nullable LocalLink link) {
+            localLink = link;
+            return this;
+        }
+
+        /**
          * Validates the settings and creates the configuration.
          *
          * @return the configuration
@@ -397,7 +413,8 @@ public record ClientConfig(
                     pinned,
                     idleStrategy,
                     credentials,
-                    missingQuorum);
+                    missingQuorum,
+                    localLink);
         }
     }
 }

@@ -116,6 +116,7 @@ public final class GrapeClient implements AutoCloseable {
         ClientCore core = Connector.open(config, clientId, random, isShared);
         core.setBulkLoad(config.bulkLoad());
         core.failWithoutQuorum(config.missingQuorum());
+        core.setLocalLink(config.localLink());
         return new GrapeClient(
                 clientId, new RequestRouter(core, true, config.requestTimeout().toNanos()));
     }

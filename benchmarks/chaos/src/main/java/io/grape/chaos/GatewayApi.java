@@ -18,6 +18,11 @@ interface GatewayApi extends AutoCloseable {
     /** Returns the point's value, or empty if the point does not exist. */
     OptionalLong read(long key) throws IOException;
 
+    /** Returns false if the node reports that it has answered no read on the receiving thread. */
+    default boolean hasReadLocally() {
+        return true;
+    }
+
     @Override
     void close();
 }

@@ -46,6 +46,11 @@ final class GatewayClient implements Runnable {
                         RECOVERY_TIMEOUT,
                         () -> tryReadAndWrite(gateway));
             }
+            // Otherwise the history would say nothing about the path that most reads take.
+            Await.until(
+                    "a read on the thread that received it",
+                    RECOVERY_TIMEOUT,
+                    () -> gateways.stream().anyMatch(gateway -> tryReadAndWrite(gateway) && gateway.hasReadLocally()));
         } finally {
             gateways.forEach(GatewayApi::close);
         }

@@ -20,9 +20,11 @@ final class RestApi implements GatewayApi {
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String pointsUrl;
+    private final URI metricsUrl;
 
     RestApi(URI url, String collection) {
         this.pointsUrl = url + "/collections/" + collection + "/points";
+        this.metricsUrl = URI.create(url + "/metrics");
     }
 
     @Override
@@ -42,6 +44,16 @@ final class RestApi implements GatewayApi {
                 .valueStream()
                 .mapToLong(point -> (long) point.required("vector").required(0).doubleValue())
                 .findFirst();
+    }
+
+    @Override
+    public boolean hasReadLocally() {
+        HttpRequest request =
+                HttpRequest.newBuilder(metricsUrl).timeout(TIMEOUT).build();
+        return client.sendAsync(request, HttpResponse.BodyHandlers.ofLines())
+                .thenApply(page -> page.body().anyMatch(line -> line.matches("grape_local_reads_total [1-9].*")))
+                .exceptionally(_ -> false)
+                .join();
     }
 
     private JsonNode call(String method, String path, Map<String, ?> body) throws IOException {

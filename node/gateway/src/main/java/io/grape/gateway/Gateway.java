@@ -12,11 +12,13 @@ import io.grape.gateway.grpc.GrpcServer;
 import io.grape.gateway.http.HttpServer;
 import io.grape.gateway.http.Route;
 import io.grape.gateway.rest.RestRoutes;
+import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import jdk.management.VirtualThreadSchedulerMXBean;
 
 /** The HTTP and gRPC servers of one node. Thread-safe. */
 public final class Gateway implements AutoCloseable {
@@ -38,6 +40,7 @@ public final class Gateway implements AutoCloseable {
      */
     public static Gateway start(GatewaySettings settings, Host host) {
         checkExposure(settings, host.authenticate("") == null);
+        addSpareCarrier();
         Gateway gateway = new Gateway(settings, new Backend(host, settings.limits()));
         try {
             gateway.open();
@@ -46,6 +49,16 @@ public final class Gateway implements AutoCloseable {
             throw ex;
         }
         return gateway;
+    }
+
+    /**
+     * Reads run on the virtual threads that received them, up to one per processor, and those are not preempted. Without another
+     * carrier thread, writes and probes would wait behind all reads in the scheduler's queue, where no overload can be seen.
+     */
+    private static void addSpareCarrier() {
+        var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+        scheduler.setParallelism(
+                Math.max(scheduler.getParallelism(), Runtime.getRuntime().availableProcessors() + 1));
     }
 
     private synchronized void open() {

@@ -202,10 +202,14 @@ public final class GrapeNode implements AutoCloseable {
         return requireStarted().driverDirectory();
     }
 
-    /** Returns settings for a client that reaches this node through shared memory, and the others through UDP. */
+    /**
+     * Returns settings for a client in this process. It reaches this node through shared memory and the others through UDP,
+     * and executes the blocking reads that this node can serve on the calling thread.
+     */
     public ClientConfig.Builder clientConfig() {
         return ClientConfig.builder()
                 .ipc(driverDirectory())
+                .localLink(requireStarted().localLink())
                 .tlsCa(config.operation().security().tlsCa());
     }
 

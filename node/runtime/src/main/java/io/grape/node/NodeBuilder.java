@@ -6,6 +6,7 @@ import io.grape.cluster.health.HealthMonitor;
 import io.grape.cluster.health.PipelineProbe;
 import io.grape.cluster.monitor.SlowNodeDetector;
 import io.grape.cluster.placement.PlacementPolicy;
+import io.grape.codecs.LocalLink;
 import io.grape.codecs.MessageLimits;
 import io.grape.node.StorageOpener.Storage;
 import io.grape.node.assembly.AssemblySettings;
@@ -34,6 +35,7 @@ import io.grape.server.EndpointAnnouncer;
 import io.grape.server.PeerDiscovery;
 import io.grape.server.PeerLink;
 import io.grape.server.ingress.InboundAgent;
+import io.grape.server.ingress.LocalReads;
 import io.grape.server.metrics.ForegroundLatency;
 import io.grape.server.metrics.IngressMetrics;
 import io.grape.server.metrics.QueryMetrics;
@@ -53,7 +55,9 @@ import io.grape.store.capacity.NodeResources;
 import io.grape.store.capacity.WorkloadMonitor;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
+import io.grape.store.query.LocalWorkers;
 import io.grape.store.query.NodeIdentity;
+import io.grape.store.query.QueryContext;
 import io.grape.store.query.QueryPool;
 import io.grape.store.query.QueryWorker;
 import io.grape.store.recovery.ClusterIdentity;
@@ -68,11 +72,13 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
@@ -96,7 +102,7 @@ final class NodeBuilder {
     private static final int SPLIT_ARENA_BYTES = 4 << 20;
 
     /** What remains accessible of a node that has started. */
-    record Started(LocalReplicas replicas, Path driverDirectory) {}
+    record Started(LocalReplicas replicas, Path driverDirectory, LocalLink localLink) {}
 
     /** The files and sockets of a node. */
     private record Opened(
@@ -147,9 +153,20 @@ final class NodeBuilder {
     /** Starts the node. Call once. The caller must close the resources, even if this method throws. */
     Started start() {
         Opened opened = open();
-        startThreads(opened, assemble(opened));
+        Assembled assembled = assemble(opened);
+        NodeAssembly node = assembled.node();
+        int turns = Math.min(config.queryWorkers(), Runtime.getRuntime().availableProcessors());
+        var workers =
+                register(new LocalWorkers(node.queries(), node.newQueryContext(List::of), turns, this::onReadFailure));
+        startThreads(opened, assembled, workers);
         isStarted = true;
-        return new Started(opened.storage().replicas(), opened.transport().aeronDirectory());
+        Executor ingress = task -> {
+            node.pipelines().getFirst().execute(task);
+            assembled.threads().wakeIngress();
+        };
+        var link = new LocalReads(
+                node.groups(), opened.authenticator(), node.barriers(), ingress, workers, telemetry.requests());
+        return new Started(opened.storage().replicas(), opened.transport().aeronDirectory(), link);
     }
 
     private Opened open() {
@@ -217,7 +234,7 @@ final class NodeBuilder {
         return new Assembled(node, agents, link, syncAgents, threads);
     }
 
-    private void startThreads(Opened opened, Assembled assembled) {
+    private void startThreads(Opened opened, Assembled assembled, LocalWorkers helpers) {
         Storage storage = opened.storage();
         JournalSet journals = storage.journals();
         NodeAssembly node = assembled.node();
@@ -229,7 +246,8 @@ final class NodeBuilder {
         node.pipelines().forEach(pipeline -> pipeline.consensus().placement().setWarmCheck(isWarm));
         HealthMonitor health = healthMonitor(opened, assembled, addPipelines(storage.replicas(), assembled));
         threads.startApply();
-        startQueryWorkers(node, threads, health);
+        startQueryWorkers(
+                node, threads, () -> node.newQueryContext(health::observations).withHelpers(helpers));
         Agent counters = telemetry.createCounters(journals.all(), storage.sessions(), opened.transport(), clock);
         List<Agent> beforeConsensus = new ArrayList<>(List.of(agents.ingress(), assembled.link(), agents.endpoints()));
         beforeConsensus.addAll(agents.onIngressThread());
@@ -291,7 +309,11 @@ final class NodeBuilder {
         List<PipelineProbe> probes = new ArrayList<>();
         for (Pipeline pipeline : node.pipelines()) {
             GroupTable table = pipeline.table();
-            var notifier = new ApplyNotifier(table::publications, table::leaderPublications, ingress::reads, clock);
+            var notifier = new ApplyNotifier(
+                    table::publications,
+                    table::leaderPublications,
+                    () -> ingress.reads() + node.barriers().count(),
+                    clock);
             var probe = new PipelineProbe(
                     replicas.map(pipeline.id(), LocalReplicas.Replica::raft),
                     pipeline.consensus()::isStorageFull,
@@ -330,21 +352,25 @@ final class NodeBuilder {
         return monitor;
     }
 
-    private void startQueryWorkers(NodeAssembly node, NodeThreads nodeThreads, HealthMonitor health) {
+    private void startQueryWorkers(NodeAssembly node, NodeThreads nodeThreads, Supplier<QueryContext> contexts) {
         QueryPool pool = node.queries();
-        ErrorHandler errors = failure -> LOG.error("Read failed: node={}", config.nodeId(), failure);
+        ErrorHandler errors = this::onReadFailure;
         for (int i = 0; i < config.queryWorkers(); i++) {
             int index = i;
             // Only the first worker may spin, or an idle pool would occupy every processor.
             IdleMode mode = i == 0 ? config.aeron().idle() : IdleMode.BACKOFF;
             IdleStrategy idle = nodeThreads.query(mode, () -> pool.needsWorker(index), pool::needsCollection);
             var setup = new QueryWorker.Setup(QueryWorker.name(i), false, () -> idle.idle(1), errors);
-            nodeThreads.start(node.newQueryWorker(setup, health::observations), idle);
+            nodeThreads.start(node.newQueryWorker(setup, contexts.get()), idle);
         }
         var control = new QueryWorker.Setup("control", true, () -> {}, errors);
         nodeThreads.start(
-                node.newQueryWorker(control, health::observations),
+                node.newQueryWorker(control, contexts.get()),
                 nodeThreads.query(IdleMode.BACKOFF, pool::needsControlWorker, pool::needsCollection));
+    }
+
+    private void onReadFailure(Throwable failure) {
+        LOG.error("Read failed: node={}", config.nodeId(), failure);
     }
 
     /** A restarted node takes its groups back once both its indexes and its code are ready. */

@@ -293,6 +293,11 @@ final class NodeThreads {
         return tasks::add;
     }
 
+    /** Wakes the ingress thread for a task. Thread-safe. */
+    void wakeIngress() {
+        ingress.wake();
+    }
+
     /** Returns the timeout of the latest park of the ingress thread, which alone may call this. */
     long ingressParkNs() {
         return ingress.lastTimeoutNs();

@@ -222,6 +222,22 @@ public final class RaftGroup {
     }
 
     /**
+     * Returns the read index if this replica is the only voter, and otherwise {@link #NO_LEASE}. No other leader can be
+     * elected until this replica has sent a new membership and processed a response to it, so the index needs neither a
+     * confirmation nor a clock. It may be used on any thread, provided that it is published after every batch.
+     */
+    @HotPath
+    public long soleVoterReadIndex() {
+        boolean isSoleVoter = state.role == Role.LEADER
+                && !state.isChangePending()
+                && state.membership().incomingCount() == 1
+                && isVoter();
+        return isSoleVoter && state.rules.mayRead(state.commitIndex, state.termStartIndex)
+                ? state.commitIndex
+                : NO_LEASE;
+    }
+
+    /**
      * Returns whether the leader lease is valid, meaning that no other leader can have been elected (Raft thesis,
      * section 6.4.1).
      */

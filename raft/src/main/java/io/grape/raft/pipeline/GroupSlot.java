@@ -98,6 +98,8 @@ public final class GroupSlot implements ReadGate {
         }
         status.updateProgress(log.lastIndex(), group.durableIndex(), group.commitIndex());
         status.updateWritten(log.writtenIndex());
+        // Must precede the apply, and so the acknowledgement, of the entries that it covers.
+        status.updateSoleVoterReadIndex(group.soleVoterReadIndex());
         if (status.commitConflicts() != group.counters().commitConflicts()) {
             publishConflicts();
         }

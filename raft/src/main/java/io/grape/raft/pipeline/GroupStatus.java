@@ -13,6 +13,7 @@ public final class GroupStatus {
     private volatile boolean leader;
     private volatile boolean participating;
     private volatile boolean voter;
+    private volatile long soleVoterReadIndex = -1;
     private volatile long readyIndex = Long.MAX_VALUE;
     private volatile long lastIndex;
     private volatile long durableIndex;
@@ -51,6 +52,11 @@ public final class GroupStatus {
     /** Returns whether this node is a voter in the group's latest membership. */
     public boolean isVoter() {
         return voter;
+    }
+
+    /** See {@link io.grape.raft.core.RaftGroup#soleVoterReadIndex}. Negative unless this node is the only voter. */
+    public long soleVoterReadIndex() {
+        return soleVoterReadIndex;
     }
 
     /** Returns the last index of the local log. */
@@ -100,6 +106,13 @@ public final class GroupStatus {
     void updateVoter(boolean isVoter) {
         if (isVoter != voter) {
             voter = isVoter;
+        }
+    }
+
+    @HotPath
+    void updateSoleVoterReadIndex(long index) {
+        if (index != soleVoterReadIndex) {
+            soleVoterReadIndex = index;
         }
     }
 

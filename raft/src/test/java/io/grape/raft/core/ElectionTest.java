@@ -5,6 +5,7 @@ import static io.grape.raft.core.TestReplica.ofType;
 import static io.grape.raft.core.TestReplica.single;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.raft.core.membership.Membership;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -189,5 +190,30 @@ class ElectionTest {
         org.assertj.core.api.Assertions.assertThatIllegalArgumentException()
                 .isThrownBy(() -> new RaftGroup(replica.config, replica.log, new HardState(1, -1, 1), 0))
                 .withMessageContaining("term=1");
+    }
+
+    @Test
+    void soleVoterHasAReadIndexFromItsFirstCommitUntilItChangesTheMembership() {
+        TestReplica replica = new TestReplica(1);
+        replica.awaitElection();
+        replica.sync();
+        assertThat(replica.group.role()).isEqualTo(Role.LEADER);
+        assertThat(replica.group.soleVoterReadIndex()).isNegative();
+
+        replica.sync();
+        assertThat(replica.group.soleVoterReadIndex()).isPositive().isEqualTo(replica.group.commitIndex());
+
+        assertThat(replica.group.changeMembership(Membership.of(List.of(0), List.of(1)), replica.nowNs))
+                .isPositive();
+        assertThat(replica.group.soleVoterReadIndex()).isNegative();
+    }
+
+    @Test
+    void leaderOfSeveralVotersHasNoReadIndexOfItsOwn() {
+        TestReplica leader = new TestReplica(3).becomeLeader();
+        leader.appendAccepted(1, 1, 1);
+
+        assertThat(leader.group.commitIndex()).isOne();
+        assertThat(leader.group.soleVoterReadIndex()).isNegative();
     }
 }

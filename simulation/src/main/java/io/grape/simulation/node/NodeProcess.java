@@ -127,7 +127,8 @@ final class NodeProcess {
                 .toList());
         for (boolean isControl : List.of(false, true)) {
             queryWorkers.add(node.newQueryWorker(
-                    new QueryWorker.Setup("query", isControl, () -> {}, LangUtil::rethrowUnchecked), List::of));
+                    new QueryWorker.Setup("query", isControl, () -> {}, LangUtil::rethrowUnchecked),
+                    node.newQueryContext(List::of)));
         }
     }
 

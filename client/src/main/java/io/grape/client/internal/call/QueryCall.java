@@ -11,6 +11,7 @@ import io.grape.client.internal.query.RankedHits;
 import io.grape.client.internal.query.StageTransport;
 import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.FutureReply;
+import io.grape.client.internal.routing.LocalRead;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.codecs.GrapeException;
@@ -181,9 +182,17 @@ public final class QueryCall implements StageTransport {
     /** Sends stages as a plain message without waiting, or returns null if they need a {@code Query}. */
     @Nullable
     CompletableFuture<Map<Position, List<StageResult>>> trySendPlain(List<Stage> stages) {
+        PlainRead read = plainRead(stages);
+        return read == null ? null : timedRouter().call(prepare(read.request()), read.decoder());
+    }
+
+    private @Nullable PlainRead plainRead(List<Stage> stages) {
         stages.forEach(StageRules::check); // Every stage passes here first.
         PlainRead read = new MessageChoice(router, collection).plainRead(stages, options);
-        return read == null ? null : call(read.request().toShards(shardsOf(stages)), read.decoder());
+        if (read != null) {
+            read.request().toShards(shardsOf(stages));
+        }
+        return read;
     }
 
     /** Makes the next {@link #send} return the results of {@link #trySendPlain} instead of blocking. */
@@ -194,10 +203,10 @@ public final class QueryCall implements StageTransport {
 
     private Map<Position, List<StageResult>> exchange(List<Stage> stages) {
         router.checkNotPollingThread();
-        var plain = trySendPlain(stages);
+        PlainRead plain = plainRead(stages);
         if (plain != null) {
             try {
-                return await(plain);
+                return await(plain.request(), plain.decoder());
             } catch (GrapeException rejection) {
                 if (!PlainRead.isReplyTooLarge(rejection)) {
                     throw rejection;
@@ -210,7 +219,7 @@ public final class QueryCall implements StageTransport {
         }
         byte[] encoded = StageCodec.encode(stages);
         Map<Position, List<StageResult>> results = new HashMap<>();
-        await(call(router.request().query(collection, encoded).toShards(shards), ReplyDecoder::bodies))
+        await(router.request().query(collection, encoded).toShards(shards), ReplyDecoder::bodies)
                 .forEach((position, body) -> results.put(position, StageResultCodec.decode(body, stages.size())));
         return results;
     }
@@ -233,8 +242,12 @@ public final class QueryCall implements StageTransport {
         return shards;
     }
 
-    private <T> CompletableFuture<T> call(ClientRequest request, FutureReply.Decoder<T> decoder) {
+    private RequestRouter timedRouter() {
         checkDeadline();
+        return router.withTimeout(deadlineNs - System.nanoTime());
+    }
+
+    private ClientRequest prepare(ClientRequest request) {
         int length = request.view().length();
         if (length > largestRequestBytes) {
             // One request is in flight at a time: here, in the session's buffer and in the node.
@@ -248,10 +261,15 @@ public final class QueryCall implements StageTransport {
             // Later round trips are not spread, because another follower may be far behind the first.
             request.toNode(options.node());
         }
-        return router.withTimeout(deadlineNs - System.nanoTime()).call(request, decoder);
+        return request;
     }
 
-    private static <T> T await(CompletableFuture<T> reply) {
+    private <T> T await(ClientRequest request, FutureReply.Decoder<T> decoder) {
+        T local = LocalRead.attempt(timedRouter(), prepare(request), decoder);
+        if (local != null) {
+            return local;
+        }
+        CompletableFuture<T> reply = timedRouter().call(request, decoder);
         try {
             return FutureReply.await(reply);
         } finally {

@@ -1,7 +1,9 @@
 package io.grape.client.internal.session;
 
+import io.grape.codecs.GatewayClientId;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.LoadShedder;
+import io.grape.codecs.LocalLink;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardTable;
@@ -39,6 +41,7 @@ public final class ClientCore implements AutoCloseable {
 
     private final SessionConfig config;
     private volatile boolean bulkLoad;
+    private volatile @Nullable LocalLink localLink;
     private final NanoClock clock;
     private final RequestPool pool;
     private final ManyToOneConcurrentArrayQueue<RequestSlot> submissions;
@@ -89,6 +92,29 @@ public final class ClientCore implements AutoCloseable {
     /** See {@link io.grape.client.ClientConfig.Builder#failWithoutQuorum}. */
     public void failWithoutQuorum(IntFunction<@Nullable String> reasonByGroup) {
         requests.missingQuorum(reasonByGroup);
+    }
+
+    /** See {@link io.grape.client.ClientConfig.Builder#localLink}. */
+    public void setLocalLink(@Nullable LocalLink link) {
+        localLink = link;
+    }
+
+    /** Returns the link to the node in this process, or null if there is none or reads currently avoid that node. */
+    public @Nullable LocalLink localLink() {
+        return localLink == null || isClosed() || sessions.avoidsLocalNode(clock.nanoTime()) ? null : localLink;
+    }
+
+    /** Returns whether the nodes take this client for a gateway. */
+    public boolean isGateway() {
+        return GatewayClientId.matches(config.clientId(), config.unorderedWrites());
+    }
+
+    /** Returns the key that authorizes a request, or null if a shared client was given none. Must not be modified. */
+    public byte @Nullable [] keyOf(@Nullable Credential credential) {
+        if (credential != null) {
+            return credential.bytes;
+        }
+        return config.isShared() ? null : config.credentials();
     }
 
     /** Starts the polling thread. */

@@ -31,10 +31,18 @@ final class ReplicaSelector {
     private final List<NodeSession> sessions;
     private final Int2ObjectHashMap<Node> nodes = new Int2ObjectHashMap<>();
     private long selections;
+    private volatile @Nullable Node localNode;
 
     private static final class Node {
         private final Int2ObjectHashMap<Replica> replicas = new Int2ObjectHashMap<>();
         private int pendingReads;
+
+        /** The latest end of the avoidance of any replica. */
+        private volatile long avoidedUntilNs;
+
+        private Node(long nowNs) {
+            avoidedUntilNs = nowNs;
+        }
     }
 
     /** What the client has observed of one group on one node. */
@@ -75,7 +83,15 @@ final class ReplicaSelector {
         /** Avoids the replica. Concurrent reads that fail together count once. */
         void onFailure(long nowNs) {
             if (!isAvoided(nowNs)) {
+                // The successes of a local link are not reported, so a long time without failure also counts as
+                // recovery.
+                if (nowNs - avoidedUntilNs > MIN_AVOIDANCE_NS << MAX_AVOIDANCE_DOUBLINGS) {
+                    doublings = 0;
+                }
                 avoidedUntilNs = nowNs + (MIN_AVOIDANCE_NS << doublings);
+                if (avoidedUntilNs - node.avoidedUntilNs > 0) {
+                    node.avoidedUntilNs = avoidedUntilNs;
+                }
                 doublings = Math.min(MAX_AVOIDANCE_DOUBLINGS, doublings + 1);
             }
         }
@@ -119,6 +135,7 @@ final class ReplicaSelector {
             if (session.equals(overloaded)) {
                 lastResort = replica;
             } else if (session.endpoint().equals(ClientNetwork.IPC_ENDPOINT)) {
+                localNode = replica.node;
                 return select(replica, 0);
             } else if (best == null) {
                 best = replica;
@@ -135,6 +152,12 @@ final class ReplicaSelector {
         return best == null ? null : select(best, fastestNs);
     }
 
+    /** Returns whether a replica of the node that shares memory with the client is avoided. Thread-safe. */
+    boolean avoidsLocalNode(long nowNs) {
+        Node node = localNode;
+        return node != null && nowNs - node.avoidedUntilNs < 0;
+    }
+
     private Replica select(Replica replica, long alternativeNs) {
         replica.alternativeNs = alternativeNs;
         replica.lastSelection = ++selections;
@@ -145,7 +168,7 @@ final class ReplicaSelector {
     private Replica replica(int nodeId, int groupId, long nowNs) {
         Node node = nodes.get(nodeId);
         if (node == null) {
-            node = new Node();
+            node = new Node(nowNs);
             nodes.put(nodeId, node);
         }
         Replica replica = node.replicas.get(groupId);

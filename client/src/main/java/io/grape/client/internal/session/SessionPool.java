@@ -544,4 +544,9 @@ final class SessionPool {
         sessions.forEach(NodeSession::close);
         view.connectedNodeId(LeaderTracker.UNKNOWN);
     }
+
+    /** Returns whether a replica of the node that shares memory with this client has recently failed to serve a read. Thread-safe. */
+    boolean avoidsLocalNode(long nowNs) {
+        return selector.avoidsLocalNode(nowNs);
+    }
 }

@@ -39,8 +39,16 @@ public final class RequestTrace {
     /** Starts to trace a request, which is not running yet. */
     @HotPath
     public void begin(RequestView request, int group) {
-        long nowNs = tracer.clock.nanoTime();
-        arrivalNs = nowNs - tracer.arrivals.ageNs(request.sessionId(), request.correlationId(), nowNs);
+        begin(
+                request,
+                group,
+                tracer.arrivals.ageNs(request.sessionId(), request.correlationId(), tracer.clock.nanoTime()));
+    }
+
+    /** Starts to trace a request that arrived {@code ageNs} ago. */
+    @HotPath
+    public void begin(RequestView request, int group, long ageNs) {
+        arrivalNs = tracer.clock.nanoTime() - ageNs;
         operation = request.operation();
         collectionId = request.collectionId();
         groupId = group;

@@ -43,6 +43,7 @@ import io.grape.server.ingress.InboundAgent;
 import io.grape.server.ingress.Ingress;
 import io.grape.server.ingress.IngressContext;
 import io.grape.server.ingress.LogChangeReader;
+import io.grape.server.ingress.ReadBarriers;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
@@ -146,6 +147,7 @@ public final class NodeAssembly {
     private final HostedGroups groups;
     private final ClusterNodes nodes;
     private final QueryPool queries;
+    private final ReadBarriers barriers;
 
     /**
      * Creates the components that need no {@link Ports}. The replicas must have been recovered.
@@ -163,6 +165,7 @@ public final class NodeAssembly {
         this.rings = new InboundRouter(
                 pipelines.stream().map(Pipeline::ring).toList(),
                 settings.timing().heartbeatIntervalNs());
+        this.barriers = new ReadBarriers(rings);
         this.groups = replicas.groups();
         this.nodes = new ClusterNodes(settings.nodeId(), settings.members(), replicas.cluster());
         this.queries =
@@ -206,6 +209,11 @@ public final class NodeAssembly {
     /** Returns the queue of reads. */
     public QueryPool queries() {
         return queries;
+    }
+
+    /** Returns the means by which other threads wait for a consistency level. */
+    public ReadBarriers barriers() {
+        return barriers;
     }
 
     /** Creates the agents. Call once. */
@@ -327,12 +335,16 @@ public final class NodeAssembly {
                 .createAgent(monitoring.monitor(), comparisons, admin, settings.migrationLimits(), ports.peers());
     }
 
-    /** Creates a worker that executes the reads in {@link #queries}, and adds the supplied problems to status replies. */
-    public QueryWorker newQueryWorker(QueryWorker.Setup setup, Supplier<List<Problem>> problems) {
+    /** Creates a worker that executes the reads in {@link #queries}. */
+    public QueryWorker newQueryWorker(QueryWorker.Setup setup, QueryContext context) {
+        return new QueryWorker(queries, setup, context, newReplies());
+    }
+
+    /** Creates the state of one worker's read handlers, which add the supplied problems to status replies. */
+    public QueryContext newQueryContext(Supplier<List<Problem>> problems) {
         var context = new QueryContext(
                 settings.identity(), groups, replicas.cluster(), settings.limits(), MessageLimits.MAX_REPLY_BYTES);
-        return new QueryWorker(
-                queries, setup, context.withProblems(problems).withPurger(replicas.storage.purger()), newReplies());
+        return context.withProblems(problems).withPurger(replicas.storage.purger());
     }
 
     /** Returns a thread-safe proposer to the metadata group, whichever node leads it. Commands can be lost. */
@@ -447,7 +459,7 @@ public final class NodeAssembly {
                     ? (_, _) -> ErrorCode.NOT_LEADER
                     : new LogChangeReader(pipeline.journal().group(groupId), group, page);
         };
-        var requests = new RequestReplies(newReplies(), reads, changes, ports.journalFull());
+        var requests = barriers.before(new RequestReplies(newReplies(), reads, changes, ports.journalFull()));
         return new ConsensusAgent(
                 pipeline.table(),
                 pipeline.journal(),

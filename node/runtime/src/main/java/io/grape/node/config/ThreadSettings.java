@@ -25,9 +25,9 @@ public record ThreadSettings(
                 defaultValue = "0",
                 min = 0,
                 max = 256,
-                description = "Threads that read points; 0 uses one fewer than the available processors, from 1 to 32")
+                description = "Threads that read points; 0 uses one per available processor, up to 64")
         int queryWorkers) {
-    private static final int MAX_AUTOMATIC_QUERY_WORKERS = 32;
+    private static final int MAX_AUTOMATIC_QUERY_WORKERS = 64;
 
     /** A busy pipeline and its apply thread use two processors. As many remain for searches and indexing. */
     private static final int PROCESSORS_PER_PIPELINE = 4;
@@ -57,8 +57,8 @@ public record ThreadSettings(
                 processors / PROCESSORS_PER_PIPELINE, mode == ThreadingMode.DEDICATED ? 1 : 0, MAX_AUTOMATIC_PIPELINES);
     }
 
-    /** Returns the number of query workers on a machine. By default, one processor is left for ingress. */
+    /** Returns the number of query workers on a machine. None is reserved for Raft, whose threads run briefly and so are scheduled first. */
     public int queryWorkersFor(int processors) {
-        return queryWorkers > 0 ? queryWorkers : Math.clamp(processors - 1L, 1, MAX_AUTOMATIC_QUERY_WORKERS);
+        return queryWorkers > 0 ? queryWorkers : Math.min(processors, MAX_AUTOMATIC_QUERY_WORKERS);
     }
 }

@@ -10,12 +10,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ThreadSettingsTest {
     @ParameterizedTest
     @CsvSource({
-        "auto, 2, 0, 1",
-        "auto, 4, 1, 3",
-        "auto, 16, 4, 15",
-        "auto, 128, 4, 32",
+        "auto, 2, 0, 2",
+        "auto, 4, 1, 4",
+        "auto, 16, 4, 16",
+        "auto, 128, 4, 64",
         "dedicated, 1, 1, 1",
-        "shared, 16, 0, 15"
+        "shared, 16, 0, 16"
     })
     void threadsFollowTheProcessors(String mode, int processors, int pipelines, int queryWorkers) {
         NodeConfig config = NodeConfigFile.parse("threading: " + mode, Path.of("/"));

@@ -334,7 +334,7 @@ final class RequestDispatcher {
             return ErrorCode.NOT_OWNER;
         }
         boolean accessesData = isSharded || operation.routing() == Operation.Routing.DATA_GROUP;
-        if (accessesData && !groups.mayServe(group.groupId()) && !group.status().isLeader()) {
+        if (accessesData && !groups.mayServe(group)) {
             // This node is not a member of the group, so its local replica is stale or empty.
             return ErrorCode.NOT_LEADER;
         }

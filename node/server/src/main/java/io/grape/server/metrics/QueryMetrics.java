@@ -16,7 +16,14 @@ public record QueryMetrics(int workers, QueryCounters counters, RequestTracer tr
     /** Registers the query metrics. */
     public void register(MetricRegistrar registrar) {
         registrar.longGauge("grape_query_workers", "Threads that read points.", () -> workers);
-        registrar.longGauge("grape_queries_pending", "Reads of points that are queued or running.", counters::pending);
+        registrar.longGauge(
+                "grape_queries_pending",
+                "Reads of points that are queued or running.",
+                () -> counters.pending() + counters.pendingLocally());
+        registrar.counter(
+                "grape_query_helpers_total",
+                "Threads that joined a batch or hybrid query on an idle processor.",
+                counters::helpers);
         registrar.counter(
                 "grape_queries_rejected_total", "Reads rejected because the queue was full.", counters::rejected);
         registrar.counter(

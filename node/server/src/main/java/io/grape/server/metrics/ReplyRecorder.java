@@ -97,6 +97,11 @@ public final class ReplyRecorder {
         long entry = startTimes.find(sessionId, correlationId);
         Operation operation = entry == RequestStartTimes.UNKNOWN ? null : OPERATIONS[RequestStartTimes.kind(entry)];
         long elapsedNs = operation == null ? -1 : Math.max(0, RequestStartTimes.elapsedNs(entry, clock.nanoTime()));
+        record(operation, collectionId, code, isNative, elapsedNs);
+    }
+
+    @HotPath
+    void record(@Nullable Operation operation, int collectionId, ErrorCode code, boolean isNative, long elapsedNs) {
         if (isNative) {
             labels.set(1, operation == null ? "unknown" : operation.name());
             labels.set(2, code.name());

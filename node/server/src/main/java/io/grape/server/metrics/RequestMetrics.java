@@ -2,6 +2,7 @@ package io.grape.server.metrics;
 
 import io.grape.codecs.BackPressure;
 import io.grape.codecs.Operation;
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.server.metrics.LatencyCollector.LabelledRecorder;
@@ -9,8 +10,12 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.NanoClock;
@@ -31,6 +36,9 @@ public final class RequestMetrics {
     private final List<ReplyRecorder> recorders = new CopyOnWriteArrayList<>();
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong requestBytes = new AtomicLong();
+    private final LongAdder localReads = new LongAdder();
+    private final LongAdder localReadBytes = new LongAdder();
+    private final Queue<ReplyRecorder> spareRecorders = new ConcurrentLinkedQueue<>();
 
     /** @param clock thread-safe monotonic clock */
     public RequestMetrics(NanoClock clock) {
@@ -65,6 +73,16 @@ public final class RequestMetrics {
         }
     }
 
+    /** Records a read that was answered on its caller's thread. It is native unless a gateway made it. Thread-safe. */
+    public void onLocalRead(RequestView request, boolean isNative, int replyBytes, long elapsedNs) {
+        localReads.increment();
+        localReadBytes.add(request.length());
+        ReplyRecorder recorder = Objects.requireNonNullElseGet(spareRecorders.poll(), this::newRecorder);
+        recorder.sent(replyBytes);
+        recorder.record(request.operation(), request.collectionId(), ErrorCode.OK, isNative, elapsedNs);
+        spareRecorders.add(recorder);
+    }
+
     /** Returns the time from a request's arrival until {@code nowNs}, or 0 if it is unknown. Thread-safe. */
     @HotPath
     public long ageNs(long sessionId, long correlationId, long nowNs) {
@@ -82,8 +100,18 @@ public final class RequestMetrics {
     /** Registers the request metrics. */
     public void register(MetricRegistrar registrar) {
         api.register(registrar);
-        registrar.counter("grape_requests_total", "Requests received on open sessions.", requests::get);
-        registrar.counter("grape_request_bytes_total", "Request bytes received on open sessions.", requestBytes::get);
+        registrar.counter(
+                "grape_requests_total",
+                "Requests received on open sessions or answered locally.",
+                () -> requests.get() + localReads.sum());
+        registrar.counter(
+                "grape_local_reads_total",
+                "Reads that were answered on the thread that received them.",
+                localReads::sum);
+        registrar.counter(
+                "grape_request_bytes_total",
+                "Bytes of those requests.",
+                () -> requestBytes.get() + localReadBytes.sum());
         registrar.counter("grape_replies_total", "Replies sent to clients.", () -> sum(ReplyRecorder::replies));
         registrar.counter(
                 "grape_reply_bytes_total", "Reply bytes sent to clients.", () -> sum(ReplyRecorder::replyBytes));

@@ -97,6 +97,12 @@ public final class HostedGroups {
         return nodeId == MEMBER_OF_ALL || groupId >= absent.length || !absent[groupId];
     }
 
+    /** Returns whether a local replica is current enough to serve requests: its node is a member of the group, or leads it. */
+    @HotPath
+    public boolean mayServe(HostedGroup group) {
+        return mayServe(group.groupId()) || group.status().isLeader();
+    }
+
     /**
      * Returns whether the latest table lists this node as a member of the group. Always true for the metadata group.
      */

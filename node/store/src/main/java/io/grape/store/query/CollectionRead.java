@@ -2,13 +2,18 @@ package io.grape.store.query;
 
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.platform.HotPath;
+import io.grape.query.index.HiddenShards;
 import io.grape.query.index.PayloadSearcher;
+import io.grape.query.index.StoreIndex;
 import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.WorkMeter;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,10 +78,17 @@ final class CollectionRead {
 
     /** Opens a searcher that evaluates filters on the visible rows of the snapshot. */
     PayloadSearcher searcher(ReadMeter meter) {
+        return searchers().apply(view(), meter);
+    }
+
+    /** Returns a thread-safe means to open such a searcher on any view of the snapshot. */
+    BiFunction<StoreView, WorkMeter, PayloadSearcher> searchers() {
         Collection target = collection();
-        return target.store()
-                .payloadIndex()
-                .searcher(view(), target.schema(), featureVersion, ownership.hidden(target), meter);
+        StoreIndex index = target.store().payloadIndex();
+        CollectionSchema schema = target.schema();
+        int version = featureVersion;
+        HiddenShards hidden = ownership.hidden(target);
+        return (rows, meter) -> index.searcher(rows, schema, version, hidden, meter);
     }
 
     @HotPath

@@ -12,6 +12,7 @@ import io.grape.store.group.HostedGroups;
 import io.grape.store.request.Rejections;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state shared by read handlers.
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * @param resultBudget bounds the results that all handlers are building
  * @param problems supplies the health problems that the node observes
  * @param purger erases deleted data from the files of the node
+ * @param helpers share the stages of a query, or null to run them in sequence
  */
 public record QueryContext(
         NodeIdentity identity,
@@ -33,7 +35,8 @@ public record QueryContext(
         int maxReplyLength,
         MemoryBudget resultBudget,
         Supplier<List<Problem>> problems,
-        Purger purger) {
+        Purger purger,
+        @Nullable LocalWorkers helpers) {
     /** Creates a context whose handlers together may build one reply of the maximum size. */
     public QueryContext(
             NodeIdentity identity, HostedGroups groups, ClusterSummary cluster, NodeLimits limits, int maxReplyLength) {
@@ -45,17 +48,26 @@ public record QueryContext(
                 maxReplyLength,
                 new MemoryBudget(maxReplyLength),
                 List::of,
-                Purger.NONE);
+                Purger.NONE,
+                null);
     }
 
     /** Returns a copy whose status replies carry the supplied problems. */
     public QueryContext withProblems(Supplier<List<Problem>> source) {
-        return new QueryContext(identity, groups, cluster, limits, maxReplyLength, resultBudget, source, purger);
+        return new QueryContext(
+                identity, groups, cluster, limits, maxReplyLength, resultBudget, source, purger, helpers);
     }
 
     /** Returns a copy for a node that has files. */
     public QueryContext withPurger(Purger files) {
-        return new QueryContext(identity, groups, cluster, limits, maxReplyLength, resultBudget, problems, files);
+        return new QueryContext(
+                identity, groups, cluster, limits, maxReplyLength, resultBudget, problems, files, helpers);
+    }
+
+    /** Returns a copy whose queries may use idle processors. */
+    public QueryContext withHelpers(@Nullable LocalWorkers workers) {
+        return new QueryContext(
+                identity, groups, cluster, limits, maxReplyLength, resultBudget, problems, purger, workers);
     }
 
     /**

@@ -5,6 +5,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The counters of a {@link QueryPool}. Thread-safe. */
 public final class QueryCounters {
     final AtomicLong pending = new AtomicLong();
+    final AtomicLong pendingLocally = new AtomicLong();
+    final AtomicLong helpers = new AtomicLong();
     final AtomicLong searches = new AtomicLong();
     final AtomicLong endedSearches = new AtomicLong();
     final AtomicLong rejected = new AtomicLong();
@@ -17,6 +19,16 @@ public final class QueryCounters {
     /** Returns the number of reads of points that are queued or running. */
     public long pending() {
         return pending.get();
+    }
+
+    /** Returns the number of reads that wait or run in {@link LocalWorkers}, which {@link #pending} omits. */
+    public long pendingLocally() {
+        return pendingLocally.get();
+    }
+
+    /** Returns the number of helpers that were started for the stages of queries. */
+    public long helpers() {
+        return helpers.get();
     }
 
     /** Returns the number of searches started. */

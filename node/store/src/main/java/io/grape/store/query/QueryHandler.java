@@ -74,28 +74,29 @@ final class QueryHandler implements ReadHandler {
     }
 
     private List<StageResult> run(List<Stage> stages, StageShards shards, ReadMeter meter) {
+        List<StageResult> results = new ArrayList<>();
+        meter.trace().setPlan(() -> PlanText.ofRead(stages, results));
+        new ParallelStages(stages.size(), runners(stages, shards), reservation, context.maxReplyLength())
+                .run(read, meter, context.helpers(), results);
+        return results;
+    }
+
+    /** Captures what the runners need, because a helper may open one after this handler has begun another read. */
+    private ParallelStages.Runners runners(List<Stage> stages, StageShards shards) {
         boolean ownsAllShards = read.ownership().coverage().count()
                 == context.groups().router().table().shardCount();
         var schema = read.collection().schema();
-        try (PayloadSearcher searcher = read.searcher(meter)) {
+        double share = read.ownership().share(schema);
+        var searchers = read.searchers();
+        return (view, meter, onGrowth) -> {
+            PayloadSearcher searcher = searchers.apply(view, meter);
             StageExecutor executor = new StageExecutor(
-                    new StageContext(
-                            read.view(),
-                            schema,
-                            searcher,
-                            meter,
-                            ownsAllShards,
-                            read.ownership().share(schema)),
+                    new StageContext(view, schema, searcher, meter, ownsAllShards, share),
                     context.limits().effectiveMaxK(),
                     context.maxReplyLength(),
-                    reservation::growTo);
-            List<StageResult> results = new ArrayList<>();
-            meter.trace().setPlan(() -> PlanText.ofRead(stages, results));
-            for (int i = 0; i < stages.size(); i++) {
-                results.add(executor.execute(stages.get(i), shards.ownedKeys(i)));
-            }
-            return results;
-        }
+                    onGrowth);
+            return new ParallelStages.Runner(i -> executor.execute(stages.get(i), shards.ownedKeys(i)), searcher);
+        };
     }
 
     private ErrorCode send(RequestView request, ShardCoverage coverage, List<StageResult> results) {

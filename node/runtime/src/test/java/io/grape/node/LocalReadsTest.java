@@ -1,0 +1,247 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.client.CollectionClient;
+import io.grape.client.GrapeClient;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.QueryResult;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.LoadShedder;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Point;
+import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.Hit;
+import io.grape.model.query.Query;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.schema.Metric;
+import io.grape.node.config.CheckpointSettings;
+import io.grape.node.config.GroupSettings;
+import io.grape.node.config.OperationSettings;
+import io.grape.platform.testing.Wait;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Reads that a client in a node's process executes on the calling thread. */
+class LocalReadsTest {
+    private static final String LOCAL = "grape_local_reads_total";
+    private static final int DIMENSION = 4;
+    private static final int POINTS = 32_768;
+
+    @TempDir
+    private Path directory;
+
+    private TestNodes nodes;
+    private GrapeClient client;
+
+    private CollectionClient start(int nodeCount, int groups) {
+        nodes = new TestNodes(
+                directory,
+                CheckpointSettings.defaults(),
+                nodeCount,
+                new GroupSettings(64, groups),
+                OperationSettings.embedded());
+        nodes.startAll();
+        client = GrapeClient.connect(nodes.node(1)
+                .clientConfig()
+                .requestTimeout(Duration.ofMinutes(5))
+                .build());
+        return client.createCollection("points", DIMENSION, Metric.DOT);
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        nodes.close();
+    }
+
+    private long metric(String name) {
+        return nodes.node(1)
+                .statusPages()
+                .get("/metrics", "")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
+    }
+
+    private static float[] vector(float first) {
+        float[] vector = new float[DIMENSION];
+        vector[0] = first;
+        return vector;
+    }
+
+    private static void write(CollectionClient points, int count, int value) {
+        points.upsert(IntStream.range(0, count)
+                .mapToObj(id -> Point.of(id, vector(value)))
+                .toList());
+    }
+
+    /** Returns a read that outlasts the test: each of its queries scores every point against hundreds of examples. */
+    private static Callable<List<QueryResult>> endlessRead(CollectionClient points) {
+        List<Vector> examples = Collections.nCopies(256, Vector.dense(vector(1)));
+        QueryRequest query = QueryRequest.recommend(examples, examples, Query.Strategy.BEST_SCORE)
+                .exact(true);
+        return () -> points.queryBatch(Collections.nCopies(128, query));
+    }
+
+    private static <T> FutureTask<T> startThread(Callable<T> work, List<Thread> threads) {
+        FutureTask<T> task = new FutureTask<>(work);
+        threads.add(Thread.ofPlatform().start(task));
+        return task;
+    }
+
+    @Test
+    void everyKindOfReadOfSeveralGroupsIsAnsweredWithoutASession() {
+        CollectionClient points = start(1, 2);
+        write(points, 32, 7);
+        long lookups = metric("grape_shard_lookups_total");
+
+        assertThat(points.query(QueryRequest.nearest(vector(1)).limit(100)).hits())
+                .hasSize(32);
+        assertThat(points.count(Filter.all()).points()).isEqualTo(32);
+        assertThat(points.retrieve(RetrieveRequest.of(3))).hasSize(1);
+
+        assertThat(metric(LOCAL)).isEqualTo(2 + 2 + 1);
+        assertThat(metric("grape_shard_lookups_total")).isEqualTo(lookups);
+    }
+
+    @Test
+    void rejectionComesFromTheSessionAndIsCountedOnce() {
+        CollectionClient points = start(1, 1);
+
+        assertThatThrownBy(() -> points.query(QueryRequest.nearest(1, 2)))
+                .isInstanceOfSatisfying(
+                        GrapeException.class,
+                        error -> assertThat(error.code()).isEqualTo(ErrorCode.DIMENSION_MISMATCH));
+
+        assertThat(metric(LOCAL)).isZero();
+        assertThat(metric("grape_shard_lookups_total")).isOne();
+    }
+
+    @Test
+    @Tag("extended")
+    void replicaSeesEveryAcknowledgedWriteAndAnswersNothingWithoutAQuorum() {
+        CollectionClient points = start(3, 3);
+        try (GrapeClient remote = nodes.connect(Duration.ofMinutes(1))) {
+            for (int value = 1; value <= 100; value++) {
+                write(remote.collection("points"), 16, value);
+                assertThat(points.query(QueryRequest.nearest(vector(1)).limit(16))
+                                .hits())
+                        .extracting(Hit::score)
+                        .containsOnly((float) value);
+            }
+        }
+        assertThat(metric(LOCAL)).isPositive();
+
+        nodes.stop(2);
+        nodes.stop(3);
+        long answered = metric(LOCAL);
+
+        assertThatThrownBy(() -> points.withTimeout(Duration.ofSeconds(1)).count(Filter.all()))
+                .isInstanceOf(GrapeException.class);
+        assertThat(metric(LOCAL)).isEqualTo(answered);
+        assertThat(points.withConsistency(Consistency.LOCAL).count(Filter.all()).points())
+                .isEqualTo(16);
+    }
+
+    @Test
+    void batchSharesOneSnapshotWithItsHelpers() throws Exception {
+        CollectionClient points = start(1, 1);
+        write(points, 256, 0);
+        AtomicBoolean isDone = new AtomicBoolean();
+        FutureTask<Integer> writer = startThread(
+                () -> {
+                    int value = 0;
+                    while (!isDone.get()) {
+                        write(points, 256, ++value);
+                    }
+                    return value;
+                },
+                new ArrayList<>());
+
+        for (int round = 0; round < 30; round++) {
+            List<Float> scores =
+                    points
+                            .queryBatch(Collections.nCopies(
+                                    32, QueryRequest.nearest(vector(1)).limit(3)))
+                            .stream()
+                            .flatMap(result -> result.hits().stream())
+                            .map(Hit::score)
+                            .toList();
+            assertThat(scores).hasSize(96).containsOnly(scores.getFirst());
+        }
+
+        isDone.set(true);
+        assertThat(writer.get()).isPositive();
+        assertThat(metric("grape_query_helpers_total") > 0).isEqualTo(metric("grape_query_workers") > 1);
+    }
+
+    @Test
+    void shortReadPassesLongOnesAndAnInterruptStopsThem() throws Exception {
+        CollectionClient points = start(1, 1);
+        write(points, POINTS, 1);
+        List<Thread> threads = new ArrayList<>();
+        long count = metric("grape_query_workers") + 1;
+        List<FutureTask<List<QueryResult>>> reads = new ArrayList<>();
+        while (reads.size() < count) {
+            reads.add(startThread(endlessRead(points), threads));
+        }
+        Wait.until("the long reads", () -> metric("grape_queries_pending") == count);
+
+        assertThat(points.retrieve(RetrieveRequest.of(3))).hasSize(1);
+        assertThat(metric(LOCAL)).isOne();
+        assertThat(reads).noneMatch(FutureTask::isDone);
+
+        threads.forEach(Thread::interrupt);
+        reads.forEach(read -> assertThatThrownBy(read::get).hasMessageContaining("interrupted"));
+        assertThat(metric("grape_queries_pending")).isZero();
+        assertThat(metric("grape_queries_cancelled_total")).isGreaterThanOrEqualTo(count);
+    }
+
+    @Test
+    @Tag("extended")
+    void readsBeyondAShortQueueGoToTheQueryPoolAndStopWithTheNode() {
+        CollectionClient points = start(1, 1);
+        write(points, POINTS, 1);
+        List<Thread> threads = new ArrayList<>();
+        long lookups = metric("grape_shard_lookups_total");
+        long count = metric("grape_query_workers") + LoadShedder.SHORT_QUEUE + 4;
+        while (threads.size() < count) {
+            var _ = startThread(endlessRead(points), threads);
+        }
+        Wait.until("the long reads", () -> metric("grape_queries_pending") == count);
+
+        assertThat(metric("grape_shard_lookups_total") - lookups).isGreaterThanOrEqualTo(4);
+
+        nodes.stop(1);
+        client.close();
+        Wait.until("the reads to end", () -> threads.stream().noneMatch(Thread::isAlive));
+    }
+
+    @Test
+    void readStopsAtItsDeadline() {
+        CollectionClient points = start(1, 1);
+        write(points, POINTS, 1);
+
+        assertThatThrownBy(endlessRead(points.withTimeout(Duration.ofMillis(300)))::call)
+                .isInstanceOfSatisfying(
+                        GrapeException.class, error -> assertThat(error.code()).isEqualTo(ErrorCode.TIMED_OUT));
+        assertThat(metric("grape_queries_pending")).isZero();
+    }
+}
