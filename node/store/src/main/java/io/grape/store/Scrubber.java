@@ -63,11 +63,10 @@ public final class Scrubber implements Agent {
         }
         if (remaining.isEmpty()) {
             for (HostedGroup group : groups.get()) {
-                group.state()
-                        .stores()
-                        .collections()
-                        .allIncludingDropped()
-                        .forEach(collection -> remaining.add(maxBytes -> step(group, collection, maxBytes)));
+                group.state().stores().collections().allIncludingDropped().forEach(collection -> {
+                    remaining.add(maxBytes -> step(group, collection, maxBytes));
+                    remaining.add(maxBytes -> collection.store().payloadIndex().scrub(maxBytes));
+                });
             }
             remaining.addAll(otherFiles);
         }

@@ -68,7 +68,7 @@ final class AutomaticSearcher implements AutoCloseable {
                     return matches == null ? null : matches.recheck(view.staleRows());
                 } catch (IOException ex) {
                     indexes.task().reportDamage(source, ex);
-                } catch (RuntimeException ex) {
+                } catch (RuntimeException | InternalError ex) {
                     indexes.task().reportDamage(source, IndexSnapshot.readFailure(ex));
                 }
                 release();

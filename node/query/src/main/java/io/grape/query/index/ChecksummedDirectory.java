@@ -1,24 +1,34 @@
 package io.grape.query.index;
 
+import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.apache.lucene.index.CorruptIndexException;
-import org.apache.lucene.store.Directory;
 import org.apache.lucene.store.FilterDirectory;
 import org.apache.lucene.store.IOContext;
 import org.apache.lucene.store.IndexInput;
 import org.apache.lucene.store.IndexOutput;
+import org.apache.lucene.store.MMapDirectory;
+import org.apache.lucene.store.MemorySegmentAccessInput;
 import org.apache.lucene.store.OutputStreamIndexOutput;
-import org.apache.lucene.util.BitUtil;
+import org.apache.lucene.store.RandomAccessInput;
+import org.apache.lucene.store.ReadOnceHint;
 
 /**
- * A directory that verifies every read. Lucene checks its whole-file checksums only when it merges, so a damaged file
- * would otherwise change query results, and make replicas diverge on a delete by filter.
+ * A directory whose files are read in place, and verified block by block on first use and by {@link #scrub}. Lucene checks its
+ * whole-file checksums only when it merges, so a damaged file would otherwise change query results, and make replicas diverge on
+ * a delete by filter. Thread-safe.
  *
  * <table>
  * <caption>A file is a sequence of blocks (format version 1)</caption>
@@ -31,8 +41,53 @@ final class ChecksummedDirectory extends FilterDirectory {
     private static final int DATA_BYTES = 512;
     private static final int BLOCK_BYTES = DATA_BYTES + Integer.BYTES;
 
-    ChecksummedDirectory(Directory files) {
+    private static final int BLOCK_SHIFT = Integer.numberOfTrailingZeros(DATA_BYTES);
+    private static final ValueLayout.OfShort SHORT =
+            ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+    private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+    private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+    /** The open files that queries may read, in the order in which they were opened. */
+    private final NavigableMap<Long, MappedBlocks> openFiles = new ConcurrentSkipListMap<>();
+
+    private final AtomicLong openedFiles = new AtomicLong();
+    private final AtomicLong verifiedBlocks = new AtomicLong();
+    private long scrubbedFile;
+    private long lastFileOfPass = -1;
+
+    ChecksummedDirectory(MMapDirectory files) {
         super(files);
+    }
+
+    /** Returns how often a block has been verified. */
+    long verifiedBlocks() {
+        return verifiedBlocks.get();
+    }
+
+    /** Makes the next use of each block verify it again. */
+    void forgetVerifications() {
+        openFiles.values().forEach(file -> Arrays.fill(file.verified, 0));
+    }
+
+    /**
+     * Verifies about {@code maxBytes} more of the open files, including blocks that were verified before.
+     *
+     * @return the number of bytes verified, or 0 once at the end of each pass
+     */
+    synchronized long scrub(long maxBytes) throws CorruptIndexException {
+        // Leaving new files to the next pass lets this one end even if indexing is faster.
+        lastFileOfPass = lastFileOfPass < 0 ? openedFiles.get() : lastFileOfPass;
+        for (MappedBlocks file :
+                openFiles.subMap(scrubbedFile, true, lastFileOfPass, true).values()) {
+            scrubbedFile = file.id;
+            long bytes = file.scrub(maxBytes);
+            if (bytes > 0) {
+                return bytes;
+            }
+        }
+        scrubbedFile = 0;
+        lastFileOfPass = -1;
+        return 0;
     }
 
     @Override
@@ -53,7 +108,17 @@ final class ChecksummedDirectory extends FilterDirectory {
     @Override
     public IndexInput openInput(String name, IOContext context) throws IOException {
         IndexInput file = in.openInput(name, context);
-        return new BlockInput(file, 0, dataLength(file.length()), true);
+        MemorySegment memory = ((MemorySegmentAccessInput) file).segmentSliceOrNull(0, file.length());
+        if (memory == null) {
+            file.close();
+            throw new IOException(file + " has " + file.length() + " bytes, which do not fit in one mapping");
+        }
+        MappedBlocks blocks = new MappedBlocks(file, memory);
+        // The mapping of any other file is confined to the thread that opened it.
+        if (!context.hints().contains(ReadOnceHint.INSTANCE)) {
+            openFiles.put(blocks.id, blocks);
+        }
+        return new BlockInput(blocks, 0, dataLength(file.length()), true);
     }
 
     private static IndexOutput wrap(IndexOutput file) {
@@ -114,124 +179,206 @@ final class ChecksummedDirectory extends FilterDirectory {
         }
     }
 
-    /** Reads from a verified copy of one block. Searches skip often, so it never reads ahead. */
-    private static final class BlockInput extends IndexInput {
-        private static final byte[] UNALLOCATED = {};
+    /** One open file, which all its clones and slices share. */
+    private final class MappedBlocks implements Closeable {
+        private final long id = openedFiles.incrementAndGet();
+        private final IndexInput file;
+        private final String description;
+        private final MemorySegment memory;
+        private final long blockCount;
 
+        /** A bit per block. Threads do not synchronize, because a lost update only repeats a verification. */
+        private final int[] verified;
+
+        private long nextScrubbedBlock;
+        private boolean isClosed;
+
+        MappedBlocks(IndexInput file, MemorySegment memory) {
+            this.file = file;
+            this.description = file.toString();
+            this.memory = memory;
+            this.blockCount = Math.ceilDiv(dataLength(memory.byteSize()), DATA_BYTES);
+            this.verified = new int[Math.toIntExact(Math.ceilDiv(blockCount, Integer.SIZE))];
+        }
+
+        /** Returns the offset in {@link #memory} of a position in the data, whose block is then known to be intact. */
+        long locate(long position) throws CorruptIndexException {
+            long block = position >>> BLOCK_SHIFT;
+            int word = (int) (position / (DATA_BYTES * Integer.SIZE));
+            if ((verified[word] & 1 << block) == 0) {
+                verify(block, new byte[DATA_BYTES]);
+                verified[word] |= 1 << block;
+            }
+            return position + block * Integer.BYTES;
+        }
+
+        private void verify(long block, byte[] data) throws CorruptIndexException {
+            verifiedBlocks.incrementAndGet();
+            long offset = block * BLOCK_BYTES;
+            int length = (int) Math.min(BLOCK_BYTES, memory.byteSize() - offset) - Integer.BYTES;
+            try {
+                MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, offset, data, 0, length);
+                if (memory.get(INT, offset + length) != checksum(data, length, block)) {
+                    throw new CorruptIndexException("checksum mismatch in block " + block, description);
+                }
+            } catch (InternalError ex) {
+                // The JVM reports a truncated or unreadable mapping in this way.
+                throw new CorruptIndexException("cannot read block " + block, description, ex);
+            }
+        }
+
+        /** Like {@link ChecksummedDirectory#scrub}, for this file. */
+        synchronized long scrub(long maxBytes) throws CorruptIndexException {
+            byte[] data = new byte[DATA_BYTES];
+            long bytes = 0;
+            for (; !isClosed && nextScrubbedBlock < blockCount && bytes < maxBytes; bytes += BLOCK_BYTES) {
+                verify(nextScrubbedBlock++, data);
+            }
+            nextScrubbedBlock = bytes == 0 ? 0 : nextScrubbedBlock;
+            return bytes;
+        }
+
+        @Override
+        public synchronized void close() throws IOException {
+            isClosed = true;
+            openFiles.remove(id);
+            file.close();
+        }
+    }
+
+    /** Reads a range of a file from its mapping. Only a value that spans two blocks is assembled from its bytes. */
+    private static final class BlockInput extends IndexInput implements RandomAccessInput {
+        private final MappedBlocks blocks;
+        private final MemorySegment memory;
         private final long start;
         private final long length;
-        private IndexInput file;
         private boolean ownsFile;
-        private byte[] block = UNALLOCATED;
-        private long loadedBlock = -1;
+        private long pointer;
 
-        /** The position of the current block, relative to {@link #start}. */
-        private long blockStart;
-
-        private int offset;
-
-        /** The end of the readable bytes in {@link #block}, or 0 until the first read after a seek. */
-        private int limit;
-
-        BlockInput(IndexInput file, long start, long length, boolean ownsFile) {
-            super(file.toString());
-            this.file = file;
+        BlockInput(MappedBlocks blocks, long start, long length, boolean ownsFile) {
+            super(blocks.description);
+            this.blocks = blocks;
+            this.memory = blocks.memory;
             this.start = start;
             this.length = length;
             this.ownsFile = ownsFile;
         }
 
-        @Override
-        public byte readByte() throws IOException {
-            if (offset >= limit) {
-                refill();
+        private long locate(long position, int bytes) throws IOException {
+            if (position < 0 || position > length - bytes) {
+                throw outside(position);
             }
-            return block[offset++];
+            return blocks.locate(start + position);
+        }
+
+        private EOFException outside(long position) {
+            return new EOFException("position " + position + " is outside " + this);
+        }
+
+        private int restOfBlock(long position) {
+            return DATA_BYTES - (int) (start + position & DATA_BYTES - 1);
+        }
+
+        /** Returns the file pointer, and then advances it. */
+        private long advance(int bytes) {
+            pointer += bytes;
+            return pointer - bytes;
         }
 
         @Override
-        public void readBytes(byte[] target, int targetOffset, int count) throws IOException {
-            for (int done = 0; done < count; ) {
-                if (offset >= limit) {
-                    refill();
-                }
-                int copied = Math.min(count - done, limit - offset);
-                System.arraycopy(block, offset, target, targetOffset + done, copied);
-                offset += copied;
-                done += copied;
+        public byte readByte(long position) throws IOException {
+            return memory.get(ValueLayout.JAVA_BYTE, locate(position, Byte.BYTES));
+        }
+
+        @Override
+        public short readShort(long position) throws IOException {
+            return restOfBlock(position) < Short.BYTES
+                    ? (short) assemble(position, Short.BYTES)
+                    : memory.get(SHORT, locate(position, Short.BYTES));
+        }
+
+        @Override
+        public int readInt(long position) throws IOException {
+            return restOfBlock(position) < Integer.BYTES
+                    ? (int) assemble(position, Integer.BYTES)
+                    : memory.get(INT, locate(position, Integer.BYTES));
+        }
+
+        @Override
+        public long readLong(long position) throws IOException {
+            return restOfBlock(position) < Long.BYTES
+                    ? assemble(position, Long.BYTES)
+                    : memory.get(LONG, locate(position, Long.BYTES));
+        }
+
+        private long assemble(long position, int bytes) throws IOException {
+            long value = 0;
+            for (int i = 0; i < bytes; i++) {
+                value |= Byte.toUnsignedLong(readByte(position + i)) << i * Byte.SIZE;
             }
+            return value;
+        }
+
+        @Override
+        public void readBytes(long position, byte[] target, int offset, int count) throws IOException {
+            for (int done = 0; done < count; ) {
+                int part = Math.min(count - done, restOfBlock(position + done));
+                MemorySegment.copy(
+                        memory, ValueLayout.JAVA_BYTE, locate(position + done, part), target, offset + done, part);
+                done += part;
+            }
+        }
+
+        @Override
+        public byte readByte() throws IOException {
+            return readByte(pointer++);
+        }
+
+        @Override
+        public short readShort() throws IOException {
+            return readShort(advance(Short.BYTES));
         }
 
         @Override
         public int readInt() throws IOException {
-            if (limit - offset < Integer.BYTES) {
-                return super.readInt();
-            }
-            offset += Integer.BYTES;
-            return (int) BitUtil.VH_LE_INT.get(block, offset - Integer.BYTES);
+            return readInt(advance(Integer.BYTES));
         }
 
         @Override
-        public void readInts(int[] target, int targetOffset, int count) throws IOException {
-            int end = targetOffset + count;
-            for (int next = targetOffset; next < end; ) {
-                target[next++] = readInt();
-                int whole = Math.min(end - next, (limit - offset) / Integer.BYTES);
-                ByteBuffer.wrap(block, offset, limit - offset)
-                        .order(ByteOrder.LITTLE_ENDIAN)
-                        .asIntBuffer()
-                        .get(target, next, whole);
-                offset += whole * Integer.BYTES;
-                next += whole;
+        public long readLong() throws IOException {
+            return readLong(advance(Long.BYTES));
+        }
+
+        @Override
+        public void readBytes(byte[] target, int offset, int count) throws IOException {
+            readBytes(advance(count), target, offset, count);
+        }
+
+        @Override
+        public void readInts(int[] target, int offset, int count) throws IOException {
+            for (int done = 0; done < count; ) {
+                int part = Math.min(count - done, restOfBlock(pointer) / Integer.BYTES);
+                if (part == 0) {
+                    target[offset + done++] = readInt();
+                } else {
+                    int bytes = part * Integer.BYTES;
+                    MemorySegment.copy(memory, INT, locate(advance(bytes), bytes), target, offset + done, part);
+                    done += part;
+                }
             }
         }
 
         @Override
         public long getFilePointer() {
-            return blockStart + offset;
-        }
-
-        private void refill() throws IOException {
-            long position = getFilePointer();
-            if (position >= length) {
-                throw new EOFException("read past the end of " + this);
-            }
-            load((start + position) / DATA_BYTES);
-            offset = (int) ((start + position) % DATA_BYTES);
-            blockStart = position - offset;
-            limit = (int) Math.min(DATA_BYTES, length - blockStart);
-        }
-
-        private void load(long blockNumber) throws IOException {
-            if (blockNumber == loadedBlock) {
-                return;
-            }
-            if (block.length == 0) {
-                block = new byte[BLOCK_BYTES];
-            }
-            loadedBlock = -1;
-            int count = (int) Math.min(BLOCK_BYTES, file.length() - blockNumber * BLOCK_BYTES) - Integer.BYTES;
-            try {
-                file.seek(blockNumber * BLOCK_BYTES);
-                file.readBytes(block, 0, count + Integer.BYTES);
-                if ((int) BitUtil.VH_LE_INT.get(block, count) != checksum(block, count, blockNumber)) {
-                    throw new CorruptIndexException("checksum mismatch in block " + blockNumber, this);
-                }
-            } catch (InternalError ex) {
-                // The JVM reports a truncated or unreadable mapping in this way.
-                throw new CorruptIndexException("cannot read block " + blockNumber, this, ex);
-            }
-            loadedBlock = blockNumber;
+            return pointer;
         }
 
         @Override
         public void seek(long position) throws IOException {
             if (position < 0 || position > length) {
-                throw new EOFException("position " + position + " is outside " + this);
+                throw outside(position);
             }
-            blockStart = position;
-            offset = 0;
-            limit = 0;
+            pointer = position;
         }
 
         @Override
@@ -239,27 +386,32 @@ final class ChecksummedDirectory extends FilterDirectory {
             return length;
         }
 
+        /** Does nothing, because every reader needs the bytes right after announcing them. */
+        @Override
+        public void prefetch(long offset, long bytes) {}
+
+        @Override
+        public Optional<Boolean> isLoaded() {
+            return Optional.empty();
+        }
+
         @Override
         public IndexInput slice(String description, long sliceOffset, long sliceLength) {
             Objects.checkFromIndexSize(sliceOffset, sliceLength, length);
-            return new BlockInput(file.clone(), start + sliceOffset, sliceLength, false);
+            return new BlockInput(blocks, start + sliceOffset, sliceLength, false);
         }
 
         @Override
         public BlockInput clone() {
             BlockInput copy = (BlockInput) super.clone();
-            copy.file = file.clone();
             copy.ownsFile = false;
-            copy.block = UNALLOCATED;
-            copy.loadedBlock = -1;
-            copy.limit = 0;
             return copy;
         }
 
         @Override
         public void close() throws IOException {
             if (ownsFile) {
-                file.close();
+                blocks.close();
             }
         }
     }

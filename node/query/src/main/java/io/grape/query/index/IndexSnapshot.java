@@ -23,12 +23,18 @@ record IndexSnapshot(
         RoaringBitmap indexed,
         RoaringBitmap pending,
         Object cacheKey) {
-    /** Returns the I/O error that Lucene wrapped because it could not declare it. Rethrows cancellation and store errors. */
-    static IOException readFailure(RuntimeException failure) {
+    /**
+     * Returns the I/O error behind a failure that Lucene could not declare, or the JVM's report of an unreadable mapping.
+     * Rethrows cancellation and store errors.
+     */
+    static IOException readFailure(Throwable failure) {
+        if (!(failure instanceof RuntimeException unchecked)) {
+            return new IOException("cannot read a mapped file", failure);
+        }
         if (!(failure instanceof VectorsException) && failure.getCause() instanceof IOException cause) {
             return cause;
         }
-        throw failure;
+        throw unchecked;
     }
 
     void release() {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.agrona.concurrent.NanoClock;
@@ -42,6 +43,7 @@ final class IndexTask implements Runnable {
     private final ObjLongConsumer<Runnable> scheduler;
     private final NanoClock clock;
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicInteger damageCount = new AtomicInteger();
     private volatile @Nullable CollectionSchema schema;
     private volatile IndexLayout layout = IndexLayout.EMPTY;
     private volatile @Nullable Published published;
@@ -61,7 +63,7 @@ final class IndexTask implements Runnable {
     private long lastFailureNs;
 
     /** The latest snapshot, and the number of rows that it lacks in order to have the target layout. */
-    private record Published(IndexSnapshot snapshot, IndexLayout target, long backlog) {}
+    private record Published(IndexSnapshot snapshot, ChecksummedDirectory files, IndexLayout target, long backlog) {}
 
     /** @param scheduler runs a task after a delay in nanoseconds */
     IndexTask(
@@ -128,13 +130,36 @@ final class IndexTask implements Runnable {
     void reportDamage(IndexSnapshot snapshot, IOException failure) {
         Published latest = published;
         // A slow reader may report files that have already been replaced.
-        if (latest != null
-                && latest.snapshot()
-                        .reader()
-                        .directory()
-                        .equals(snapshot.reader().directory())) {
+        if (latest != null && latest.files().equals(snapshot.reader().directory())) {
             damage = failure;
+            damageCount.incrementAndGet();
         }
+    }
+
+    /** Calls {@link ChecksummedDirectory#scrub}. Damage ends the pass, and has the index rebuilt. */
+    long scrub(long maxBytes) {
+        Published latest = published;
+        if (latest == null || damage != null) {
+            return 0;
+        }
+        try {
+            return latest.files().scrub(maxBytes);
+        } catch (IOException ex) {
+            reportDamage(latest.snapshot(), ex);
+            return 0;
+        }
+    }
+
+    void forgetVerifications() {
+        Published latest = published;
+        if (latest != null) {
+            latest.files().forgetVerifications();
+        }
+    }
+
+    /** Returns the number of times that damage was reported. */
+    int damageCount() {
+        return damageCount.get();
     }
 
     @Override
@@ -145,7 +170,7 @@ final class IndexTask implements Runnable {
         long delayNs = POLL_INTERVAL_NS;
         try {
             delayNs = poll() ? 0 : pollIntervalNs();
-        } catch (IOException | RuntimeException | OutOfMemoryError ex) {
+        } catch (IOException | RuntimeException | OutOfMemoryError | InternalError ex) {
             delayNs = fail(ex);
         } finally {
             hasRun = !layout.isEmpty();
@@ -180,7 +205,7 @@ final class IndexTask implements Runnable {
             index.update(view, maxRows, () -> closed || clock.nanoTime() - lastBatchNs > MAX_BATCH_NS);
         }
         if (!closed) {
-            publish(new Published(index.snapshot(), target, index.backlog()));
+            publish(new Published(index.snapshot(), index.files(), target, index.backlog()));
         }
     }
 

@@ -120,6 +120,10 @@ final class LuceneIndex implements Closeable {
         sequence = view.sequence();
     }
 
+    ChecksummedDirectory files() {
+        return (ChecksummedDirectory) writer.getDirectory();
+    }
+
     /** Returns the number of rows that were read to build documents since the files were opened. */
     long rowsRead() {
         return rowsRead;

@@ -34,11 +34,13 @@ public final class PayloadSearcher implements AutoCloseable {
 
     /** The open indexes, which a searcher shares with those derived from it. */
     private static final class Source {
+        private final Object cacheKey;
         private @Nullable IndexSnapshot snapshot;
         private @Nullable AutomaticSearcher automatic;
         private IndexView view;
 
-        Source(@Nullable IndexSnapshot snapshot, IndexView view) {
+        Source(Object cacheKey, @Nullable IndexSnapshot snapshot, IndexView view) {
+            this.cacheKey = cacheKey;
             this.snapshot = snapshot;
             this.view = view;
         }
@@ -52,8 +54,9 @@ public final class PayloadSearcher implements AutoCloseable {
     /** All matches of a filter at one sequence number, with the parts of the schema that define its meaning. */
     private record Result(long sequence, List<Object> definitions, RoaringBitmap rows, List<String> indexes) {}
 
-    PayloadSearcher(StoreIndex owner, @Nullable IndexSnapshot snapshot, IndexView view, VisibleRows visible) {
-        this(owner, new Source(snapshot, view), visible);
+    PayloadSearcher(
+            StoreIndex owner, Object cacheKey, @Nullable IndexSnapshot snapshot, IndexView view, VisibleRows visible) {
+        this(owner, new Source(cacheKey, snapshot, view), visible);
     }
 
     private PayloadSearcher(StoreIndex owner, Source source, VisibleRows visible) {
@@ -224,7 +227,7 @@ public final class PayloadSearcher implements AutoCloseable {
     }
 
     private Object cacheScope() {
-        return List.of(owner.cacheKey(), visible.scope());
+        return List.of(source.cacheKey, visible.scope());
     }
 
     private boolean isReusable(Result cached) {
@@ -267,7 +270,10 @@ public final class PayloadSearcher implements AutoCloseable {
             return read.run();
         } catch (IOException ex) {
             return retryWithoutIndex(read, ex);
-        } catch (RuntimeException ex) {
+        } catch (RuntimeException | InternalError ex) {
+            if (source.snapshot == null) {
+                throw ex;
+            }
             return retryWithoutIndex(read, IndexSnapshot.readFailure(ex));
         }
     }

@@ -29,6 +29,7 @@ public final class StoreIndex {
     private final @Nullable AutomaticIndexes automatic;
     private final VisibleRowCache visibleRows;
     private final Object cacheKey = new Object();
+    private boolean isScrubbingAutomatic;
 
     StoreIndex(BitmapCache cache, @Nullable IndexTask task, @Nullable AutomaticIndexes automatic) {
         this.cache = cache;
@@ -111,9 +112,10 @@ public final class StoreIndex {
     public PayloadSearcher searcher(
             StoreView view, CollectionSchema schema, int featureVersion, HiddenShards hidden, WorkMeter meter) {
         VisibleRows visible = visibleRows(view, schema, hidden, meter);
+        Object scope = cacheKey();
         IndexSnapshot snapshot = task == null ? null : task.acquire(view.sequence());
         return new PayloadSearcher(
-                this, snapshot, new IndexView(view, schema, featureVersion, meter, snapshot, cache), visible);
+                this, scope, snapshot, new IndexView(view, schema, featureVersion, meter, snapshot, cache), visible);
     }
 
     /** Returns the points that a request without shard keys sees in a view of this index's store. */
@@ -146,6 +148,31 @@ public final class StoreIndex {
     /** Returns whether the indexes of the schema have files. */
     public boolean exists() {
         return task != null && task.exists();
+    }
+
+    /**
+     * Verifies about {@code maxBytes} more of the index files. An index that is damaged is rebuilt. Must always be called
+     * from the same thread.
+     *
+     * @return the number of bytes verified, or 0 once at the end of each pass
+     */
+    public long scrub(long maxBytes) {
+        long bytes = task == null || isScrubbingAutomatic ? 0 : task.scrub(maxBytes);
+        if (bytes == 0 && automatic != null) {
+            bytes = automatic.task().scrub(maxBytes);
+            isScrubbingAutomatic = bytes > 0;
+        }
+        return bytes;
+    }
+
+    /** Makes the next use of each block of the indexes verify it again, for lookups that decide what a write changes. */
+    public void forgetVerifications() {
+        if (task != null) {
+            task.forgetVerifications();
+        }
+        if (automatic != null) {
+            automatic.task().forgetVerifications();
+        }
     }
 
     /** Saves the indexes of the schema and hard-links their files to where a store in the given directory expects them. */
@@ -183,8 +210,12 @@ public final class StoreIndex {
         return cache;
     }
 
-    Object cacheKey() {
-        return cacheKey;
+    /** Changes when an index turns out to be damaged, because cached results may have come from it. */
+    private Object cacheKey() {
+        return List.of(
+                cacheKey,
+                task == null ? 0 : task.damageCount(),
+                automatic == null ? 0 : automatic.task().damageCount());
     }
 
     void reportDamage(IndexSnapshot snapshot, IOException failure) {

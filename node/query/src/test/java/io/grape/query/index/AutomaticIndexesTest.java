@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -240,8 +241,9 @@ class AutomaticIndexesTest {
         assertSourceIsIndexed();
     }
 
-    @Test
-    void damagedIndexIsRebuiltWithoutTheExplicitOnes() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void damagedIndexIsRebuiltWithoutTheExplicitOnes(boolean isScrubbed) throws IOException {
         fixture.define(IndexFixture.BASE_SCHEMA);
         fixture.task.run();
         scanAndIndex(SOURCE);
@@ -249,6 +251,14 @@ class AutomaticIndexesTest {
             try (RandomAccessFile file = new RandomAccessFile(path, "rw")) {
                 file.write(new byte[(int) file.length()]);
             }
+        }
+        if (isScrubbed) {
+            // The blocks have been used, so this may cache a wrong result.
+            count(SOURCE);
+            assertThat(Stream.generate(() -> fixture.index.scrub(1 << 20)).limit(100))
+                    .contains(0L);
+        } else {
+            fixture.index.forgetVerifications();
         }
         assertThat(count(SOURCE)).isEqualTo(1);
         assertThat(fixture.index.pendingRows()).isEqualTo(POINTS);

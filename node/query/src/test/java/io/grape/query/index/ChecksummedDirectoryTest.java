@@ -5,38 +5,104 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.IntBuffer;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
-import org.apache.lucene.store.ByteBuffersDirectory;
-import org.apache.lucene.store.Directory;
+import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.store.IOContext;
 import org.apache.lucene.store.IndexInput;
 import org.apache.lucene.store.IndexOutput;
+import org.apache.lucene.store.MMapDirectory;
+import org.apache.lucene.store.RandomAccessInput;
+import org.apache.lucene.util.IOUtils;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ChecksummedDirectoryTest {
-    @Test
-    void slicesAndClonesReadAcrossBlocksAtEveryAlignment() throws IOException {
-        byte[] data = new byte[2_600];
+    private final byte[] data = new byte[2_600];
+    private Path path;
+    private ChecksummedDirectory directory;
+    private IndexInput file;
+
+    @BeforeEach
+    void write(@TempDir Path parent) throws IOException {
         new Random(1).nextBytes(data);
-        try (Directory directory = new ChecksummedDirectory(new ByteBuffersDirectory())) {
-            try (IndexOutput output = directory.createOutput("f", IOContext.DEFAULT)) {
-                output.writeBytes(data, data.length);
-            }
-            try (IndexInput file = directory.openInput("f", IOContext.DEFAULT)) {
-                for (int start = 0; start <= 600; start++) {
-                    compare(
-                            file.slice("", start, 2_000),
-                            ByteBuffer.wrap(data).slice(start, 2_000).order(ByteOrder.LITTLE_ENDIAN));
-                }
-            }
+        path = parent.resolve("f");
+        directory = new ChecksummedDirectory(new MMapDirectory(parent));
+        try (IndexOutput output = directory.createOutput("f", IOContext.DEFAULT)) {
+            output.writeBytes(data, data.length);
+        }
+        file = directory.openInput("f", IOContext.DEFAULT);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        IOUtils.close(file, directory);
+    }
+
+    @Test
+    void slicesAndClonesReadAcrossBlocksAtEveryAlignmentAndVerifyEachBlockOnce() throws IOException {
+        for (int start = 0; start <= 600; start++) {
+            compare(
+                    file.slice("", start, 2_000),
+                    ByteBuffer.wrap(data).slice(start, 2_000).order(ByteOrder.LITTLE_ENDIAN));
+        }
+        assertThat(directory.verifiedBlocks()).isEqualTo(6);
+    }
+
+    @Test
+    void everyKindOfReadRejectsADamagedBlock() throws IOException {
+        damageSecondBlock();
+        RandomAccessInput random = file.randomAccessSlice(0, data.length);
+
+        assertThat(random.readByte(511)).isEqualTo(data[511]);
+        assertThat(List.<ThrowingCallable>of(
+                        () -> random.readByte(512),
+                        () -> random.readShort(511),
+                        () -> random.readInt(509),
+                        () -> random.readLong(505),
+                        () -> random.readLong(1_020),
+                        () -> file.clone().readBytes(new byte[513], 0, 513),
+                        () -> file.clone().readInts(new int[129], 0, 129),
+                        () -> file.clone().readLongs(new long[65], 0, 65)))
+                .allSatisfy(read -> assertThatThrownBy(read).isInstanceOf(CorruptIndexException.class));
+    }
+
+    @Test
+    void scrubVerifiesBlocksAgainUntilTheFileIsClosed() throws IOException {
+        file.readBytes(new byte[data.length], 0, data.length);
+        for (int pass = 2; pass <= 3; pass++) {
+            assertThat(directory.scrub(2_000)).isEqualTo(4 * 516);
+            assertThat(directory.scrub(2_000)).isEqualTo(2 * 516);
+            assertThat(directory.scrub(2_000)).isZero();
+            assertThat(directory.verifiedBlocks()).isEqualTo(6L * pass);
+        }
+        damageSecondBlock();
+        assertThatThrownBy(() -> directory.scrub(2_000)).isInstanceOf(CorruptIndexException.class);
+
+        file.close();
+        assertThat(directory.scrub(2_000)).isZero();
+    }
+
+    private void damageSecondBlock() throws IOException {
+        try (var raw = new RandomAccessFile(path.toFile(), "rw")) {
+            raw.seek(516 + 100);
+            raw.write(~data[512 + 100]);
         }
     }
 
     private static void compare(IndexInput slice, ByteBuffer expected) throws IOException {
         assertThat(slice.readLong()).isEqualTo(expected.getLong());
+        RandomAccessInput random = slice.randomAccessSlice(0, slice.length());
+        assertThat(random.readShort(600)).isEqualTo(expected.getShort(600));
+        assertThatThrownBy(() -> random.readLong(1_993)).isInstanceOf(EOFException.class);
         IndexInput clone = slice.clone();
         int[] ints = new int[300];
         clone.readInts(ints, 0, ints.length);

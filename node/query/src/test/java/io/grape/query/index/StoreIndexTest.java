@@ -12,10 +12,13 @@ import io.grape.model.schema.PayloadIndex;
 import io.grape.model.where.WhereParser;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.query.StoreView;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -183,6 +187,33 @@ class StoreIndexTest {
         fixture.task.run();
         fixture.task.run();
         assertIndexed();
+    }
+
+    @Test
+    void scrubFindsDamageInABlockThatWasVerified() throws IOException {
+        fixture.task.run();
+        assertAnswers();
+        File largest = Collections.max(
+                List.of(fixture.indexDirectory.toFile().listFiles()), Comparator.comparing(File::length));
+        assertThat(scrub()).isGreaterThanOrEqualTo(largest.length());
+        assertThat(fixture.index.pendingRows()).isZero();
+
+        try (RandomAccessFile file = new RandomAccessFile(largest, "rw")) {
+            file.write(0);
+        }
+        scrub();
+
+        assertThat(fixture.index.pendingRows()).isEqualTo(POINTS);
+        assertAnswers();
+        fixture.task.run();
+        fixture.task.run();
+        assertIndexed();
+    }
+
+    private long scrub() {
+        return LongStream.generate(() -> fixture.index.scrub(4_096))
+                .takeWhile(bytes -> bytes > 0)
+                .sum();
     }
 
     @Test
