@@ -140,7 +140,7 @@ record FieldPostings(IndexView view, String name) {
         return new GeoPoint(DoublePoint.decodeDimension(packed, 0), DoublePoint.decodeDimension(packed, Double.BYTES));
     }
 
-    private static Relation relation(boolean intersects, boolean inside) {
+    static Relation relation(boolean intersects, boolean inside) {
         if (!intersects) {
             return Relation.CELL_OUTSIDE_QUERY;
         }
@@ -180,7 +180,8 @@ record FieldPostings(IndexView view, String name) {
         return rows;
     }
 
-    private static final class PointCollector implements PointValues.IntersectVisitor {
+    /** Adds the documents of the points that are inside a query to a set. */
+    static final class PointCollector implements PointValues.IntersectVisitor {
         private final BiFunction<byte[], byte[], Relation> relate;
         private final DocIdSetBuilder docs;
         private final WorkMeter meter;

@@ -19,7 +19,7 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** Reads the values of one field for selected rows: from the index where it is current, otherwise from payloads. */
 final class FieldScan {
-    /** A selection with a smaller share of the rows is faster to read from its payloads. */
+    /** A selection with a smaller share of the rows is faster to order by its payloads. */
     private static final int MIN_SELECTIVITY_DIVISOR = 128;
 
     /** Keeps collection information cheap to poll while an index is being built. */
@@ -42,10 +42,20 @@ final class FieldScan {
         this.fromPayloads = RoaringBitmap.and(candidates, RoaringBitmap.andNot(possiblyLive, usable));
     }
 
-    static FieldScan open(IndexView view, PayloadPath path, RowSelection selection) throws IOException {
+    /** Prepares for {@link #countValues}. Opening the values of a segment costs about as much as reading one payload. */
+    static FieldScan forFacet(IndexView view, PayloadPath path, RowSelection selection) throws IOException {
+        return open(view, path, selection, view.segments().size());
+    }
+
+    /** Prepares for {@link #first}. */
+    static FieldScan forOrder(IndexView view, PayloadPath path, RowSelection selection) throws IOException {
+        return open(view, path, selection, view.store().size() / MIN_SELECTIVITY_DIVISOR);
+    }
+
+    private static FieldScan open(IndexView view, PayloadPath path, RowSelection selection, long maxPayloads)
+            throws IOException {
         IndexedField field = view.field(path);
-        if (field == null
-                || !selection.candidates().cardinalityExceeds(view.store().size() / MIN_SELECTIVITY_DIVISOR)) {
+        if (field == null || !selection.candidates().cardinalityExceeds(maxPayloads)) {
             return new FieldScan(view, definition(view, path), selection, new RoaringBitmap());
         }
         RoaringBitmap recheck = new FieldPostings(view, field.name()).flagged(Flag.RECHECK);

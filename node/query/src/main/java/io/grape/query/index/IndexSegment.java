@@ -3,24 +3,24 @@ package io.grape.query.index;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
-import java.util.stream.IntStream;
+import org.agrona.collections.IntArrayList;
 import org.apache.lucene.document.IntPoint;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.NumericDocValues;
+import org.apache.lucene.index.PointValues.Relation;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.SortedSetDocValues;
 import org.apache.lucene.index.Terms;
 import org.apache.lucene.index.TermsEnum;
 import org.apache.lucene.search.DocIdSetIterator;
-import org.apache.lucene.search.IndexSearcher;
-import org.apache.lucene.search.ScoreMode;
-import org.apache.lucene.search.Scorer;
 import org.apache.lucene.util.BitSetIterator;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.DocIdSetBuilder;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -39,11 +39,14 @@ record IndexSegment(LeafReader reader, int firstRow) {
 
     private static final int CHARGE_INTERVAL = 1024;
 
-    /** Subtracting a document costs about as much as counting this many postings. */
-    private static final int POSTINGS_PER_SUBTRACTION = 4;
+    /** Reading the next term of a dictionary costs about as much as reading the values of this many documents. */
+    private static final int DOCUMENTS_PER_TERM = 4;
 
-    /** Bounds the memory of a subtraction. With more terms, enumerating them dominates anyway. */
-    private static final int MAX_SUBTRACTED_TERMS = 1 << 20;
+    /** With more terms per document, counters would mostly stay zero, and each value is reported on its own. */
+    private static final int MAX_COUNTERS_PER_DOCUMENT = 64;
+
+    /** Bounds the memory of the counters for the terms. */
+    private static final int MAX_COUNTERS = 1 << 20;
 
     /** Maps documents, in any order, to rows. Not thread-safe. */
     final class RowLookup {
@@ -110,20 +113,30 @@ record IndexSegment(LeafReader reader, int firstRow) {
 
     /** Returns the documents of the given rows in ascending order, including deleted ones. */
     int[] docsOf(RoaringBitmap rows) throws IOException {
-        IntStream.Builder docs = IntStream.builder();
         if (firstRow >= 0) {
-            rows.selectRange(firstRow, (long) firstRow + reader.maxDoc())
-                    .forEach((int row) -> docs.add(row - firstRow));
-        } else if (!rows.isEmpty()) {
-            Scorer matches = IntPoint.newSetQuery(DocumentBuilder.ROW, rows.toArray())
-                    .createWeight(new IndexSearcher(reader), ScoreMode.COMPLETE_NO_SCORES, 1)
-                    .scorer(reader.getContext());
-            DocIdSetIterator found = matches == null ? DocIdSetIterator.empty() : matches.iterator();
-            while (found.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-                docs.add(found.docID());
-            }
+            int[] docs = rows.selectRange(firstRow, (long) firstRow + reader.maxDoc())
+                    .toArray();
+            Arrays.setAll(docs, i -> docs[i] - firstRow);
+            return docs;
         }
-        return docs.build().toArray();
+        if (rows.isEmpty()) {
+            return new int[0];
+        }
+        DocIdSetBuilder builder = new DocIdSetBuilder(reader.maxDoc());
+        reader.getPointValues(DocumentBuilder.ROW)
+                .intersect(new FieldPostings.PointCollector(
+                        (min, max) -> relate(rows, min, max), builder, WorkMeter.UNLIMITED));
+        IntArrayList docs = new IntArrayList();
+        for (DocIdSetIterator found = builder.build().iterator(); found.nextDoc() != DocIdSetIterator.NO_MORE_DOCS; ) {
+            docs.addInt(found.docID());
+        }
+        return docs.toIntArray();
+    }
+
+    private static Relation relate(RoaringBitmap rows, byte[] packedMin, byte[] packedMax) {
+        int min = IntPoint.decodeDimension(packedMin, 0);
+        int max = IntPoint.decodeDimension(packedMax, 0);
+        return FieldPostings.relation(min == max ? rows.contains(min) : rows.intersects(min, max + 1L), min == max);
     }
 
     /** Returns how many of {@code docs} have the current term. Lucene copies dense postings a word at a time. */
@@ -162,8 +175,8 @@ record IndexSegment(LeafReader reader, int firstRow) {
     }
 
     /**
-     * Reports each term of a field with doc values that some of {@code rows} have, and their number. If few documents are left out,
-     * it subtracts their values from the document frequencies, and reads no postings.
+     * Reports the terms of a field with doc values that some of {@code rows} have, with numbers that add up to their counts. It
+     * reads the values of those rows, or else every term and the values or postings of the other rows, whichever costs less.
      *
      * @param excluded the indexed rows that are not in {@code rows}
      */
@@ -171,11 +184,24 @@ record IndexSegment(LeafReader reader, int firstRow) {
             String field, RoaringBitmap rows, RoaringBitmap excluded, WorkMeter meter, ObjIntConsumer<BytesRef> counts)
             throws IOException {
         SortedSetDocValues values = DocValues.getSortedSet(reader, field);
+        long termCount = values.getValueCount();
+        long matches = firstRow >= 0
+                ? rows.rangeCardinality(firstRow, (long) firstRow + reader.maxDoc())
+                : reader.numDocs()
+                        * rows.getLongCardinality()
+                        / (rows.getLongCardinality() + excluded.getLongCardinality());
+        boolean hasCounters = termCount <= MAX_COUNTERS;
         // The ordinals of the doc values are positions among the terms only if both have the same set.
         boolean subtracts =
-                values.getValueCount() == Terms.getTerms(reader, field).size()
-                        && values.getValueCount() <= MAX_SUBTRACTED_TERMS
-                        && !excluded.cardinalityExceeds(reader.maxDoc() / POSTINGS_PER_SUBTRACTION);
+                hasCounters && termCount == Terms.getTerms(reader, field).size();
+        long costOfMatches = hasCounters
+                ? matches + DOCUMENTS_PER_TERM * Math.min(matches, termCount)
+                : matches * (SEEK_COST / DOCUMENT_COST);
+        long costOfTerms = DOCUMENTS_PER_TERM * termCount + reader.maxDoc() - (subtracts ? matches : 0);
+        if (costOfMatches < costOfTerms) {
+            countMatches(values, docsOf(rows), meter, counts);
+            return;
+        }
         int[] surplus = subtracts ? countOtherDocs(values, liveDocsExcept(excluded), meter) : null;
         TermsEnum terms = terms(field);
         for (int ordinal = 0; terms.next() != null; ordinal++) {
@@ -183,6 +209,31 @@ record IndexSegment(LeafReader reader, int firstRow) {
             meter.charge(surplus == null ? 0 : SEEK_COST);
             if (count > 0) {
                 counts.accept(terms.term(), count);
+            }
+        }
+    }
+
+    /** Reports the values of those documents that are live. */
+    private void countMatches(SortedSetDocValues values, int[] docs, WorkMeter meter, ObjIntConsumer<BytesRef> action)
+            throws IOException {
+        boolean hasCounters =
+                values.getValueCount() <= Math.min(MAX_COUNTERS, (long) docs.length * MAX_COUNTERS_PER_DOCUMENT);
+        int[] counts = new int[hasCounters ? (int) values.getValueCount() : 0];
+        Bits live = reader.getLiveDocs();
+        for (int doc : docs) {
+            for (int left = live == null || live.get(doc) ? advance(values, doc, meter) : 0; left > 0; left--) {
+                if (hasCounters) {
+                    counts[(int) values.nextOrd()]++;
+                } else {
+                    meter.charge(SEEK_COST);
+                    action.accept(values.lookupOrd(values.nextOrd()), 1);
+                }
+            }
+        }
+        for (int ordinal = 0; ordinal < counts.length; ordinal++) {
+            if (counts[ordinal] > 0) {
+                meter.charge(SEEK_COST);
+                action.accept(values.lookupOrd(ordinal), counts[ordinal]);
             }
         }
     }
@@ -197,12 +248,17 @@ record IndexSegment(LeafReader reader, int firstRow) {
         docs.flip(0, docs.length());
         DocIdSetIterator others = new BitSetIterator(docs, 0);
         while (others.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-            int valueCount = values.advanceExact(others.docID()) ? values.docValueCount() : 0;
-            meter.charge((long) Math.max(1, valueCount) * DOCUMENT_COST);
-            for (int i = 0; i < valueCount; i++) {
+            for (int left = advance(values, others.docID(), meter); left > 0; left--) {
                 counts[(int) values.nextOrd()]++;
             }
         }
         return counts;
+    }
+
+    /** Moves to a document, and returns the number of its values. */
+    private static int advance(SortedSetDocValues values, int doc, WorkMeter meter) throws IOException {
+        int valueCount = values.advanceExact(doc) ? values.docValueCount() : 0;
+        meter.charge((long) Math.max(1, valueCount) * DOCUMENT_COST);
+        return valueCount;
     }
 }

@@ -146,7 +146,7 @@ public final class PayloadSearcher implements AutoCloseable {
         long nextHash = 0;
         while (nextHash < ValueCounts.HASH_LIMIT) {
             long firstHash = nextHash;
-            nextHash = read(() -> FieldScan.open(source.view, path, selection)
+            nextHash = read(() -> FieldScan.forFacet(source.view, path, selection)
                             .countValues(new ValueCounts(firstHash, MAX_FACET_BYTES)))
                     .drainTo(counts);
         }
@@ -160,7 +160,7 @@ public final class PayloadSearcher implements AutoCloseable {
      */
     public List<OrderedRow> orderBy(
             PayloadPath path, boolean descending, @Nullable Number startFrom, int limit, RowSelection selection) {
-        return read(() -> FieldScan.open(source.view, path, selection).first(limit, descending, startFrom));
+        return read(() -> FieldScan.forOrder(source.view, path, selection).first(limit, descending, startFrom));
     }
 
     /**
