@@ -4,8 +4,8 @@ import io.grape.benchmarks.balance.BalanceBenchmark;
 import io.grape.benchmarks.balance.SearchCostBenchmark;
 import io.grape.benchmarks.capacity.CapacityBenchmark;
 import io.grape.benchmarks.failover.FailoverBenchmark;
+import io.grape.benchmarks.growth.GrowthBenchmark;
 import io.grape.benchmarks.harness.CommonOptions;
-import io.grape.benchmarks.queries.QueriesBenchmark;
 import io.grape.benchmarks.replication.ReplicationBenchmark;
 import io.grape.benchmarks.scaleout.ScaleOutBenchmark;
 import io.grape.benchmarks.soak.SoakBenchmark;
@@ -29,8 +29,8 @@ import picocli.CommandLine.Command;
             CapacityBenchmark.class,
             CompareCommand.class,
             FailoverBenchmark.class,
+            GrowthBenchmark.class,
             MicroCommand.class,
-            QueriesBenchmark.class,
             ReplicationBenchmark.class,
             ScaleOutBenchmark.class,
             SoakBenchmark.class,

@@ -130,8 +130,8 @@ class BenchmarkSmokeScenario {
     }
 
     @Test
-    void queriesReportsRowsReadWithAndWithoutAutomaticIndexes() throws Exception {
-        CommandResult result = bench("queries --quick --dir DIR");
+    void growthReportsRowsReadWithAndWithoutAutomaticIndexes() throws Exception {
+        CommandResult result = bench("growth --quick --dir DIR");
 
         assertThat(result.tableValue("no automatic index: nearest", "large rows read"))
                 .isGreaterThan(4_000);

@@ -1,4 +1,4 @@
-package io.grape.benchmarks.queries;
+package io.grape.benchmarks.growth;
 
 import io.grape.benchmarks.harness.BenchCluster;
 import io.grape.benchmarks.harness.BenchCollection;

@@ -1,4 +1,4 @@
-package io.grape.benchmarks.queries;
+package io.grape.benchmarks.growth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Checks the rows that each request of {@code bench queries} reads from a node with default settings, at two sizes. */
+/** Checks the rows that each request of {@code bench growth} reads from a node with default settings, at two sizes. */
 @Tag("slow")
 class RowsReadScenario {
     /** Large enough to have a graph and automatic indexes. */

@@ -1,8 +1,8 @@
-package io.grape.benchmarks.queries;
+package io.grape.benchmarks.growth;
 
+import io.grape.benchmarks.growth.QueryWorkload.Cost;
 import io.grape.benchmarks.harness.BenchCluster;
 import io.grape.benchmarks.harness.ClusterBenchmark;
-import io.grape.benchmarks.queries.QueryWorkload.Cost;
 import io.grape.benchmarks.report.Report;
 import io.grape.cli.OptionRules;
 import java.io.IOException;
@@ -20,11 +20,11 @@ import picocli.CommandLine.ParameterException;
  * time them, so it first runs without automatic indexes, and then restarts with them.
  */
 @Command(
-        name = "queries",
+        name = "growth",
         description = "Measures the latency and rows read of each kind of REST request at two collection sizes.",
         footerHeading = "%nExamples:%n",
-        footer = {"  grape bench queries --quick", "  grape bench queries"})
-public final class QueriesBenchmark extends ClusterBenchmark {
+        footer = {"  grape bench growth --quick", "  grape bench growth"})
+public final class GrowthBenchmark extends ClusterBenchmark {
     private static final String NO_AUTOMATIC_INDEXES = "payload-index:\n  max-automatic: 0";
     private static final int DIMENSION = 100;
     private static final int MAX_REQUESTS = 300;
@@ -99,7 +99,7 @@ public final class QueriesBenchmark extends ClusterBenchmark {
                     "small",
                     multi.measure(QueryKind.MULTI_VECTOR, MAX_REQUESTS, seconds));
         }
-        publish(report, "queries");
+        publish(report, "growth");
     }
 
     private static void restartWithAutomaticIndexes(BenchCluster cluster) throws IOException {
