@@ -7,31 +7,24 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Random;
-import java.util.Set;
 
 /**
- * Embeds the WordNet glosses with all-MiniLM-L6-v2. Usage: {@code EmbedGlosses DICT OUT ROWS}.
+ * Embeds the lines of a file with all-MiniLM-L6-v2. Usage: {@code EmbedGlosses GLOSSES OUT ROWS}.
  *
  * <p>Appends 384-dimensional little-endian float32 vectors to OUT until it contains ROWS vectors, resuming any
- * earlier run. Glosses are deduplicated and shuffled with a fixed seed, so any prefix of the output is a random
- * sample.
+ * earlier run.
  *
  * <p>{@code grape convert glosses} runs this class from source to keep its 200 MB of dependencies out of the build.
  */
 final class EmbedGlosses {
     private static final int DIMENSION = 384;
     private static final int BATCH = 256;
-    private static final long SEED = 384;
 
     private EmbedGlosses() {}
 
     public static void main(String[] arguments) throws Exception {
-        List<String> glosses = glosses(Path.of(arguments[0]));
+        List<String> glosses = Files.readAllLines(Path.of(arguments[0]));
         Path out = Path.of(arguments[1]);
         int rows = Math.min(Integer.parseInt(arguments[2]), glosses.size());
         EmbeddingModel model = new AllMiniLmL6V2EmbeddingModel();
@@ -65,20 +58,5 @@ final class EmbedGlosses {
         while (bytes.hasRemaining()) {
             file.write(bytes);
         }
-    }
-
-    private static List<String> glosses(Path dict) throws Exception {
-        Set<String> distinct = new LinkedHashSet<>();
-        for (String part : List.of("noun", "verb", "adj", "adv")) {
-            for (String line : Files.readAllLines(dict.resolve("data." + part))) {
-                int bar = line.indexOf('|');
-                if (bar >= 0 && !line.startsWith(" ")) {
-                    distinct.add(line.substring(bar + 1).strip());
-                }
-            }
-        }
-        List<String> shuffled = new ArrayList<>(distinct);
-        Collections.shuffle(shuffled, new Random(SEED));
-        return shuffled;
     }
 }

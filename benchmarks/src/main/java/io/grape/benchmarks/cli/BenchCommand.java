@@ -6,6 +6,8 @@ import io.grape.benchmarks.capacity.CapacityBenchmark;
 import io.grape.benchmarks.failover.FailoverBenchmark;
 import io.grape.benchmarks.growth.GrowthBenchmark;
 import io.grape.benchmarks.harness.CommonOptions;
+import io.grape.benchmarks.queries.QueriesBenchmark;
+import io.grape.benchmarks.replicas.ReplicasBenchmark;
 import io.grape.benchmarks.replication.ReplicationBenchmark;
 import io.grape.benchmarks.scaleout.ScaleOutBenchmark;
 import io.grape.benchmarks.soak.SoakBenchmark;
@@ -31,6 +33,8 @@ import picocli.CommandLine.Command;
             FailoverBenchmark.class,
             GrowthBenchmark.class,
             MicroCommand.class,
+            QueriesBenchmark.class,
+            ReplicasBenchmark.class,
             ReplicationBenchmark.class,
             ScaleOutBenchmark.class,
             SoakBenchmark.class,

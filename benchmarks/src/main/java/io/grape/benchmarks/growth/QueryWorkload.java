@@ -6,6 +6,7 @@ import io.grape.benchmarks.harness.JsonHttp;
 import io.grape.benchmarks.harness.Load;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.vectors.data.LatentVectors;
+import io.grape.benchmarks.vectors.data.VectorSets;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionClient;
 import io.grape.model.Point;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.LongFunction;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.LongStream;
 import tools.jackson.databind.JsonNode;
@@ -39,7 +39,6 @@ final class QueryWorkload {
     private static final int DOCUMENT_POINTS = 5;
     private static final int TEXT_WORDS = 30;
     private static final int QUERY_WORDS = 8;
-    private static final int VOCABULARY = 50_000;
     private static final int MIN_REQUESTS = 3;
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)");
 
@@ -99,7 +98,7 @@ final class QueryWorkload {
     }
 
     private Point chunk(long id) {
-        String text = text(id, TEXT_WORDS);
+        String text = VectorSets.syntheticText(id, TEXT_WORDS);
         return Point.of(id)
                 .vector("dense", vector(id))
                 .vector("words", Vector.text(text))
@@ -123,14 +122,6 @@ final class QueryWorkload {
         return LongStream.range(id * TOKENS, (id + 1) * TOKENS)
                 .mapToObj(this::vector)
                 .toArray(float[][]::new);
-    }
-
-    /** Log-uniform ranks follow Zipf's law. */
-    private static String text(long id, int words) {
-        return new SplittableRandom(id)
-                .doubles(words)
-                .mapToObj(exponent -> "w" + (int) Math.pow(VOCABULARY, exponent))
-                .collect(Collectors.joining(" "));
     }
 
     /** Waits until the payload indexes are up to date. */
@@ -192,7 +183,9 @@ final class QueryWorkload {
             case "id" -> String.valueOf(random.nextInt(half));
             case "vector" -> Arrays.toString(vector(-requests));
             case "tokens" -> Arrays.deepToString(tokens(-requests));
-            case "words" -> "{'model': 'qdrant/bm25', 'text': '" + text(random.nextInt(half), QUERY_WORDS) + "'}";
+            case "words" ->
+                "{'model': 'qdrant/bm25', 'text': '" + VectorSets.syntheticText(random.nextInt(half), QUERY_WORDS)
+                        + "'}";
             case "tenant" -> "'t" + requests % (half / TENANT_POINTS) + "'";
             case "user" -> "'u" + requests % (half / USER_POINTS) + "'";
             case "lastDocument" -> "'d" + --documents + "'";

@@ -65,4 +65,16 @@ public record Outcome(
                 failure.isEmpty() ? next.failure : failure,
                 (stealPercent * seconds + next.stealPercent * next.seconds) / (seconds + next.seconds));
     }
+
+    /** Returns the combined results of this run and one that ran at the same time. */
+    public Outcome beside(Outcome other) {
+        Outcome sum = plus(other);
+        return new Outcome(
+                sum.latencyNs,
+                sum.failed,
+                Math.max(seconds, other.seconds),
+                Math.max(elapsedSeconds, other.elapsedSeconds),
+                sum.failure,
+                sum.stealPercent);
+    }
 }

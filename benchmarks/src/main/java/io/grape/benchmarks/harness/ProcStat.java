@@ -1,11 +1,16 @@
 package io.grape.benchmarks.harness;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -98,5 +103,38 @@ public record ProcStat(double cpuSeconds, long residentBytes, long majorFaults) 
             throw new UncheckedIOException(new IOException("no field " + name + " in /proc; has the process exited?"));
         }
         return Long.parseLong(line.group(1));
+    }
+
+    /** Returns the processes that listen on a TCP port, as far as this user may see them. */
+    public static List<Long> listeningOn(int port) throws IOException {
+        // The columns are the slot, the local and remote address, the state, five others and the inode; see proc(5).
+        Pattern listening =
+                Pattern.compile(String.format(Locale.ROOT, " *\\d+: \\w+:%04X \\S+ 0A(?: +\\S+){5} +(\\d+) .*", port));
+        Set<Path> sockets = new HashSet<>();
+        for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+            for (String line : Files.exists(table) ? Files.readAllLines(table) : List.<String>of()) {
+                Matcher socket = listening.matcher(line);
+                if (socket.matches()) {
+                    sockets.add(Path.of("socket:[" + socket.group(1) + "]"));
+                }
+            }
+        }
+        return ProcessHandle.allProcesses()
+                .map(ProcessHandle::pid)
+                .filter(pid -> hasOpen(pid, sockets))
+                .toList();
+    }
+
+    private static boolean hasOpen(long pid, Set<Path> files) {
+        for (File descriptor : Objects.requireNonNullElse(new File("/proc/" + pid + "/fd").listFiles(), new File[0])) {
+            try {
+                if (files.contains(Files.readSymbolicLink(descriptor.toPath()))) {
+                    return true;
+                }
+            } catch (IOException closed) {
+                // It was closed after the listing, so it is not a listening socket.
+            }
+        }
+        return false;
     }
 }

@@ -1,21 +1,13 @@
 package io.grape.benchmarks.report;
 
-import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.knowm.xchart.VectorGraphicsEncoder;
 import org.knowm.xchart.XYChart;
 
 /** The data of a line chart, which XChart draws. Not thread-safe. */
-public final class LineChart {
-    private static final int WIDTH = 900;
-    private static final int HEIGHT = 480;
-
+public final class LineChart extends Chart {
     private final String title;
     private final Axis xAxis;
     private final Axis yAxis;
@@ -55,20 +47,19 @@ public final class LineChart {
         }
     }
 
+    @Override
     boolean isEmpty() {
         return series.isEmpty();
     }
 
-    void writeSvg(Path file) throws IOException {
-        System.setProperty("java.awt.headless", "true");
+    @Override
+    XYChart draw() {
         XYChart chart = new XYChart(WIDTH, HEIGHT);
         chart.setTitle(title);
         chart.setXAxisTitle(xAxis.label());
         chart.setYAxisTitle(yAxis.label());
         chart.getStyler().setXAxisLogarithmic(xAxis.isLogarithmic()).setYAxisLogarithmic(yAxis.isLogarithmic());
         series.forEach((name, line) -> chart.addSeries(name, line.x(), line.y()));
-        try (OutputStream out = Files.newOutputStream(file)) {
-            VectorGraphicsEncoder.saveVectorGraphic(chart, out, VectorGraphicsEncoder.VectorGraphicsFormat.SVG);
-        }
+        return chart;
     }
 }

@@ -23,7 +23,7 @@ public final class Report {
     private final List<Column> columns = new ArrayList<>();
     private final Map<String, String> metadata = new LinkedHashMap<>();
     private final Map<String, Row> rows = new LinkedHashMap<>();
-    private final List<LineChart> charts = new ArrayList<>();
+    private final List<Chart> charts = new ArrayList<>();
 
     /** The direction in which a column's values improve. */
     public enum Direction {
@@ -91,6 +91,15 @@ public final class Report {
 
         private List<Double> values(Column column) {
             return rounds.computeIfAbsent(column, _ -> new ArrayList<>());
+        }
+
+        /** Returns the median of a column, or NaN if it has no values. */
+        public double value(String column) {
+            return columns.stream()
+                    .filter(other -> other.name().equals(column))
+                    .mapToDouble(this::value)
+                    .findFirst()
+                    .orElse(Double.NaN);
         }
 
         private double value(Column column) {
@@ -177,8 +186,16 @@ public final class Report {
 
     /** Adds a chart and returns it. It is written only if it receives points. */
     public LineChart chart(String heading, LineChart.Axis x, LineChart.Axis y) {
-        charts.add(new LineChart(heading, x, y));
-        return charts.getLast();
+        LineChart chart = new LineChart(heading, x, y);
+        charts.add(chart);
+        return chart;
+    }
+
+    /** Like {@link #chart}, for bars of ratios. */
+    public RatioChart ratioChart(String heading) {
+        RatioChart chart = new RatioChart(heading);
+        charts.add(chart);
+        return chart;
     }
 
     /**

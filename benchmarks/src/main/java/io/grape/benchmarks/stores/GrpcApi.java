@@ -15,11 +15,13 @@ import io.qdrant.client.grpc.Common.Filter;
 import io.qdrant.client.grpc.Common.Range;
 import io.qdrant.client.grpc.Points.PointStruct;
 import io.qdrant.client.grpc.Points.QueryPoints;
+import io.qdrant.client.grpc.Points.SearchParams;
 import java.net.URI;
 import java.util.List;
+import java.util.function.Supplier;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Calls Grape's gRPC API through Qdrant's Java client. */
+/** Calls Qdrant's gRPC API, which Grape also has, through Qdrant's Java client. */
 final class GrpcApi implements VectorStore.Api, AutoCloseable {
     private static final Filter FILTER = Filter.newBuilder()
             .addMust(ConditionFactory.range(
@@ -27,8 +29,17 @@ final class GrpcApi implements VectorStore.Api, AutoCloseable {
             .build();
 
     private final QdrantClient client;
+    private final String collection;
+    private final Supplier<SearchParams> params;
 
+    /** Calls Grape, which takes {@code ef} from the collection. */
     GrpcApi(URI url) {
+        this(url, GrapeStore.COLLECTION, SearchParams::getDefaultInstance);
+    }
+
+    GrpcApi(URI url, String collection, Supplier<SearchParams> params) {
+        this.collection = collection;
+        this.params = params;
         client = new QdrantClient(
                 QdrantGrpcClient.newBuilder(url.getHost(), url.getPort(), false).build());
     }
@@ -36,7 +47,7 @@ final class GrpcApi implements VectorStore.Api, AutoCloseable {
     @Override
     public void upsert(List<Point> points) {
         List<PointStruct> messages = points.stream().map(GrpcApi::message).toList();
-        Futures.getUnchecked(client.upsertAsync(GrapeStore.COLLECTION, messages));
+        Futures.getUnchecked(client.upsertAsync(collection, messages));
     }
 
     private static PointStruct message(Point point) {
@@ -58,11 +69,12 @@ final class GrpcApi implements VectorStore.Api, AutoCloseable {
         return send(nearest(query).setFilter(FILTER).build());
     }
 
-    private static QueryPoints.Builder nearest(float[] query) {
+    private QueryPoints.Builder nearest(float[] query) {
         return QueryPoints.newBuilder()
-                .setCollectionName(GrapeStore.COLLECTION)
+                .setCollectionName(collection)
                 .setQuery(QueryFactory.nearest(query))
                 .setLimit(Points.K)
+                .setParams(params.get())
                 .setWithPayload(WithPayloadSelectorFactory.enable(true));
     }
 

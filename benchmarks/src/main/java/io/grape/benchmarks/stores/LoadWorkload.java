@@ -56,7 +56,9 @@ final class LoadWorkload implements AutoCloseable {
     }
 
     void measureMemory() {
-        report.row(names().getFirst()).lower("MiB", 0, ProcStat.proportionalBytes(store.pids()) / ProcStat.MIB);
+        if (!store.pids().isEmpty()) {
+            report.row(names().getFirst()).lower("MiB", 0, ProcStat.proportionalBytes(store.pids()) / ProcStat.MIB);
+        }
     }
 
     @Override

@@ -2,13 +2,10 @@ package io.grape.benchmarks.stores;
 
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.testbed.process.Subprocess;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -46,19 +43,19 @@ public final class Peers {
     /** Starts OpenSearch from the directory {@code bin}, or from the PATH if that is null. */
     public static @Nullable StreamingStore streamingOpenSearch(@Nullable Path bin, Path home, VectorSet set)
             throws IOException {
-        Path program = findProgram("opensearch", bin);
+        Path program = Subprocess.find("opensearch", bin);
         return program == null ? null : OpenSearchStore.start(program, home, set);
     }
 
     @Nullable
     RedisStore redis(Path home, VectorSet set) throws IOException {
-        Path program = findProgram("redis-server", redis);
+        Path program = Subprocess.find("redis-server", redis);
         return program == null || !set.isAngular() ? null : RedisStore.start(program, home);
     }
 
     @Nullable
     PostgresStore postgres(Path home, VectorSet set) throws IOException {
-        Path program = findProgram("postgres", postgres);
+        Path program = Subprocess.find("postgres", postgres);
         return program == null ? null : PostgresStore.start(program, home, set.dimension(), set.isAngular());
     }
 
@@ -71,16 +68,5 @@ public final class Peers {
         }
         command.addAll(List.of(arguments));
         return command;
-    }
-
-    private static @Nullable Path findProgram(String name, @Nullable Path directory) {
-        if (directory != null) {
-            return directory.resolve(name);
-        }
-        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                .map(entry -> Path.of(entry, name))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElse(null);
     }
 }

@@ -5,12 +5,18 @@ import io.grape.benchmarks.harness.Points;
 import io.grape.model.Point;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
-/** Calls Grape's REST API. */
-record RestApi(String url) implements VectorStore.Api {
+/** Calls Qdrant's REST API, which Grape also has. {@code params} supplies the parameters of each search. */
+record RestApi(String url, String collection, Supplier<Map<String, ?>> params) implements VectorStore.Api {
     private static final Map<String, ?> FILTER =
             Map.of("must", Map.of("key", "year", "range", Map.of("lt", VectorStore.YEAR_LIMIT)));
+
+    /** Calls Grape, which takes {@code ef} from the collection. */
+    RestApi(String url) {
+        this(url, GrapeStore.COLLECTION, Map::of);
+    }
 
     @Override
     public void upsert(List<Point> points) {
@@ -29,11 +35,12 @@ record RestApi(String url) implements VectorStore.Api {
 
     @Override
     public int[] search(float[] query) {
-        return query(Map.of("query", query, "limit", Points.K, "with_payload", true));
+        return query(Map.of("query", query, "limit", Points.K, "with_payload", true, "params", params.get()));
     }
 
     int[] searchFiltered(float[] query) {
-        return query(Map.of("query", query, "limit", Points.K, "with_payload", true, "filter", FILTER));
+        return query(Map.of(
+                "query", query, "limit", Points.K, "with_payload", true, "params", params.get(), "filter", FILTER));
     }
 
     private int[] query(Map<String, ?> request) {
@@ -50,6 +57,6 @@ record RestApi(String url) implements VectorStore.Api {
     }
 
     String collectionUrl() {
-        return url + "/collections/" + GrapeStore.COLLECTION;
+        return url + "/collections/" + collection;
     }
 }

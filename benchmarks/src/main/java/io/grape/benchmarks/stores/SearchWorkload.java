@@ -64,7 +64,10 @@ final class SearchWorkload {
             RoleCpu cpu = meter.get();
             report.round(name)
                     .lower("p50 us", 0, serial.percentileUs(50))
-                    .lower("server CPU us", 0, 1e6 * cpu.serverSeconds() / serial.responses())
+                    .lower(
+                            "server CPU us",
+                            0,
+                            store.pids().isEmpty() ? Double.NaN : 1e6 * cpu.serverSeconds() / serial.responses())
                     .lower("client CPU us", 0, 1e6 * cpu.clientSeconds() / serial.responses());
             cpu.addRound(roles, name, serial.responses());
         });

@@ -6,6 +6,9 @@ import io.grape.benchmarks.harness.ClusterBenchmark;
 import io.grape.benchmarks.harness.Datasets;
 import io.grape.benchmarks.harness.Points;
 import io.grape.benchmarks.harness.ProcStat;
+import io.grape.benchmarks.qdrant.ApiServer;
+import io.grape.benchmarks.qdrant.QdrantPeer;
+import io.grape.benchmarks.qdrant.QdrantProcess;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.stores.VectorStore.Search;
 import io.grape.benchmarks.vectors.data.Corpus;
@@ -13,6 +16,7 @@ import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.cli.OptionRules;
 import io.grape.testbed.process.Directories;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,8 +36,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "stores",
         description = {
-            "Compares loading, search and filtered search through Grape's APIs with Redis and pgvector, at equal recall.",
-            "PostgreSQL and Redis are skipped if they are not found."
+            "Compares loading, search and filtered search through Grape's APIs with Qdrant, Redis and pgvector, at equal recall.",
+            "A peer is skipped if it is not found."
         },
         footerHeading = "%nExamples:%n",
         footer = "  grape bench stores --no-peers --quick")
@@ -46,7 +50,10 @@ public final class StoresBenchmark extends ClusterBenchmark {
     /** The unfiltered searches come first, and share most of their code with the filtered ones. */
     private static final int FILTERED_WARM_UP_DIVISOR = 3;
 
-    @Option(names = "--systems", split = ",", description = "Any of grape (one node), cluster, redis and postgres.")
+    @Option(
+            names = "--systems",
+            split = ",",
+            description = "Any of grape (one node), cluster, qdrant, qdrant-int8, redis and postgres.")
     private List<Target> targets = List.of(Target.values());
 
     @Option(names = "--set", description = Datasets.NAMES)
@@ -70,6 +77,12 @@ public final class StoresBenchmark extends ClusterBenchmark {
     @Mixin
     private Peers peers;
 
+    @Mixin
+    private QdrantPeer qdrant;
+
+    @Option(names = "--qdrant-url", split = ",", paramLabel = "URL", description = "A running Qdrant" + QdrantPeer.URLS)
+    private @Nullable List<URI> qdrantUrls;
+
     @Option(names = "--no-peers", description = "Benchmark Grape only.")
     private boolean noPeers;
 
@@ -87,13 +100,26 @@ public final class StoresBenchmark extends ClusterBenchmark {
     private enum Target {
         GRAPE,
         CLUSTER,
+        QDRANT,
+        QDRANT_INT8,
         REDIS,
-        POSTGRES
+        POSTGRES;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
     }
 
     @Override
     protected void validate(OptionRules rules) {
-        rules.excludes("--no-peers", "--postgres", "--redis", "--systems")
+        rules.excludes("--no-peers", "--postgres", "--redis", "--qdrant", "--qdrant-url", "--systems")
+                .excludes("--qdrant-url", "--qdrant")
+                .noEffectIf(
+                        !targets.contains(Target.QDRANT) && !targets.contains(Target.QDRANT_INT8),
+                        "without qdrant in --systems",
+                        "--qdrant",
+                        "--qdrant-url")
                 .noEffectIf(!targets.contains(Target.REDIS), "without redis in --systems", "--redis")
                 .noEffectIf(!targets.contains(Target.POSTGRES), "without postgres in --systems", "--postgres")
                 .positive("--seconds", "--warm-up", "--recall");
@@ -125,10 +151,11 @@ public final class StoresBenchmark extends ClusterBenchmark {
         try {
             for (Target target : noPeers ? List.of(Target.GRAPE, Target.CLUSTER) : targets) {
                 progress("Loading %s", target);
-                Path directory = Directories.recreate(home.resolve(target.name().toLowerCase(Locale.ROOT)));
+                Path directory = Directories.recreate(home.resolve(target.toString()));
                 switch (target) {
                     case GRAPE -> prepareGrape(1, directory);
                     case CLUSTER -> prepareGrape(3, directory);
+                    case QDRANT, QDRANT_INT8 -> preparePeer(target, qdrant(target == Target.QDRANT_INT8, directory));
                     case REDIS -> preparePeer(target, peers.redis(directory, set));
                     case POSTGRES -> preparePeer(target, peers.postgres(directory, set));
                 }
@@ -188,6 +215,17 @@ public final class StoresBenchmark extends ClusterBenchmark {
                 .lower("CPU % of a core", 1, cluster.cpuPercent(2 * seconds)[0])
                 .lower("resident MiB", 0, cluster.usage(1).residentBytes() / ProcStat.MIB);
         publish(idle, "stores-idle");
+    }
+
+    private @Nullable VectorStore qdrant(boolean isInt8, Path directory) throws IOException {
+        Path program = qdrant.program();
+        if (qdrantUrls == null && program == null) {
+            return null;
+        }
+        ApiServer server = qdrantUrls != null
+                ? ApiServer.at(qdrantUrls)
+                : register(QdrantProcess.start(program, directory)).api();
+        return new QdrantStore(server, qdrant.describe(server), isInt8, corpus.set());
     }
 
     private void preparePeer(Target target, @Nullable VectorStore store) {

@@ -25,7 +25,7 @@ interface VectorStore extends AutoCloseable {
     /** Sets the size of the candidate list for later searches. */
     void setEf(int ef);
 
-    /** Returns the ids of the server's processes, without their descendants. */
+    /** Returns the ids of the server's processes, without their descendants, or none if they are unknown. */
     List<Long> pids();
 
     @Override

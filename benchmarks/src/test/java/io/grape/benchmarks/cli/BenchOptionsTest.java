@@ -17,6 +17,8 @@ class BenchOptionsTest {
             balance --quick --nodes 5     | --nodes has no effect with --quick
             --quick soak --minutes 5      | --minutes has no effect with --quick
             stores --no-peers --redis bin | --redis has no effect with --no-peers
+            queries --kinds nothing       | --kinds matches none of [nearest,
+            queries --rows 1999           | --rows must be at least 2000
             streaming --rows 5            | --rows must be at least 100
             search-under-ingest --rate 0  | --rate must be greater than 0
             vectors --filtered --peers x  | --peers has no effect with --filtered

@@ -2,7 +2,9 @@ package io.grape.benchmarks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.benchmarks.harness.BenchCluster;
 import io.grape.testbed.FaultyCluster;
+import io.grape.testbed.process.NodeLaunchCommand;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -139,6 +141,48 @@ class BenchmarkSmokeScenario {
         assertThat(result.tableValue("multi-vector", "small rows read")).isEqualTo(100);
     }
 
+    /** Another Grape node stands in for Qdrant. */
+    @Test
+    void queriesComparesEveryKindOverBothProtocols() throws Exception {
+        CommandResult result = benchWithPeer("queries --quick --qdrant-build stand-in --dir DIR --work WORK");
+
+        for (String protocol : List.of("REST", "gRPC")) {
+            for (String row : List.of("nearest", "facet", "scroll 256", "write: one point", "geometric mean")) {
+                assertThat(result.tableValue(protocol + ": " + row, "ratio"))
+                        .as("%s: %s", protocol, row)
+                        .isPositive()
+                        .isFinite();
+            }
+            assertThat(result.tableValue(protocol + ": nearest", "Qdrant int8 ms"))
+                    .isPositive();
+        }
+        assertThat(result.tableValue("filter 10 %", "Qdrant recall@10")).isGreaterThanOrEqualTo(0.95);
+        assertThat(result.tableValue("Qdrant int8", "anonymous MiB")).isPositive();
+        assertThat(result.output()).contains("build: stand-in", "- losses: ").doesNotContain("unequal work");
+    }
+
+    @Test
+    void storesFindsQdrantByUrl() throws Exception {
+        CommandResult result = benchWithPeer("stores --quick --systems qdrant,qdrant-int8 --dir DIR --work WORK");
+
+        for (String row : List.of("Qdrant, gRPC", "Qdrant, REST", "Qdrant int8, gRPC", "Qdrant int8, REST")) {
+            assertThat(result.tableValue(row, "recall@10")).as(row).isGreaterThan(0.9);
+            assertThat(result.from("The same searches with a filter").tableValue(row, "recall@10"))
+                    .as(row)
+                    .isGreaterThan(0.9);
+        }
+    }
+
+    @Test
+    void replicasAgreeAndResumeWritesAfterTheLeaderIsKilled() throws Exception {
+        CommandResult result = bench("replicas --quick --systems grape --dir DIR");
+
+        assertThat(result.tableValue("Grape", "writes/s 2")).isPositive();
+        assertThat(result.tableValue("Grape", "disagreements")).isZero();
+        assertThat(result.tableValue("Grape", "gap ms")).isPositive();
+        assertThat(result.output()).doesNotContain("had not resumed");
+    }
+
     @Test
     void storesMeasuresEveryApi() throws Exception {
         CommandResult result = bench("stores --quick --no-peers --dir DIR --work WORK");
@@ -212,6 +256,15 @@ class BenchmarkSmokeScenario {
         assertThat(result.output()).containsOnlyOnce("# bench ");
         assertThat(result.tableValue("balance", "failed")).isZero();
         assertThat(result.tableValue("points", "node 3")).isPositive();
+    }
+
+    private CommandResult benchWithPeer(String arguments) throws Exception {
+        try (BenchCluster peer = BenchCluster.ofNodes(1)
+                .program(NodeLaunchCommand.of(FaultyCluster.FAST_START_JVM_OPTIONS))
+                .start(outputDirectory.resolve("peer"))) {
+            return bench(arguments + " --qdrant-url " + peer.processes().httpUrl(1) + ","
+                    + peer.processes().grpcUrl(1));
+        }
     }
 
     private CommandResult bench(String arguments) throws Exception {

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.IntBuffer;
 import java.nio.file.Files;
+import java.util.Arrays;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -15,6 +16,13 @@ public final class Corpus {
     private final FloatRows rows;
     private final float[][] queries;
     private final IntBuffer groundTruth;
+
+    /** The filters of some queries. */
+    @FunctionalInterface
+    public interface Eligibility {
+        /** Returns whether a query may return a row. */
+        boolean test(int query, int row);
+    }
 
     private Corpus(VectorSet set, FloatRows rows, float[][] queries, byte[] groundTruth) {
         this.set = set;
@@ -45,7 +53,13 @@ public final class Corpus {
      * @throws IOException if the dataset's files cannot be read
      */
     public Corpus filteredBy(IntPredicate isEligible) throws IOException {
-        return new Corpus(set, rows, queries, GroundTruth.compute(set, isEligible));
+        return filteredBy(queries.length, (_, row) -> isEligible.test(row));
+    }
+
+    /** Like {@link #filteredBy(IntPredicate)}, for the first queries, each of which has a filter of its own. */
+    public Corpus filteredBy(int count, Eligibility isEligible) throws IOException {
+        VectorSet fewer = new VectorSet(set.name(), set.dimension(), set.metric(), set.rows(), count, set.directory());
+        return new Corpus(fewer, rows, Arrays.copyOf(queries, count), GroundTruth.compute(fewer, isEligible));
     }
 
     /** Returns the dataset descriptor. */

@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.util.Arrays;
-import java.util.function.IntPredicate;
 
 /**
  * Computes the exact nearest neighbours of all queries with Grape's distance kernel, and verifies a sample against a
@@ -23,10 +22,10 @@ final class GroundTruth {
     private final VectorSet set;
     private final FloatRows base;
     private final FloatRows queries;
-    private final IntPredicate isEligible;
+    private final Corpus.Eligibility isEligible;
     private final int stride;
 
-    private GroundTruth(VectorSet set, IntPredicate isEligible) throws IOException {
+    private GroundTruth(VectorSet set, Corpus.Eligibility isEligible) throws IOException {
         this.set = set;
         this.isEligible = isEligible;
         this.base = FloatRows.map(set.baseFile(), set.dimension());
@@ -36,11 +35,11 @@ final class GroundTruth {
 
     /** Computes and writes the ground-truth file. */
     static void write(VectorSet set) throws IOException {
-        Files.write(set.groundTruthFile(), compute(set, _ -> true));
+        Files.write(set.groundTruthFile(), compute(set, (_, _) -> true));
     }
 
     /** Returns the contents of a ground-truth file for a subset of the rows. */
-    static byte[] compute(VectorSet set, IntPredicate isEligible) throws IOException {
+    static byte[] compute(VectorSet set, Corpus.Eligibility isEligible) throws IOException {
         GroundTruth truth = new GroundTruth(set, isEligible);
         float[][] topDistances = new float[set.queries()][VectorSet.GROUND_TRUTH_K];
         int[][] nearest = new int[set.queries()][VectorSet.GROUND_TRUTH_K];
@@ -75,7 +74,7 @@ final class GroundTruth {
                 }
                 for (int i = 0; i < set.queries(); i++) {
                     score(query.asSlice((long) i * stride, stride), block, scores);
-                    offerAll(scores, first, count, topDistances[i], nearest[i]);
+                    offerAll(i, scores, first, count, topDistances[i], nearest[i]);
                 }
             }
         }
@@ -92,10 +91,10 @@ final class GroundTruth {
         }
     }
 
-    private void offerAll(float[] scores, int first, int count, float[] topDistances, int[] nearest) {
+    private void offerAll(int query, float[] scores, int first, int count, float[] topDistances, int[] nearest) {
         int last = VectorSet.GROUND_TRUTH_K - 1;
         for (int i = 0; i < count; i++) {
-            if (scores[i] < topDistances[last] && isEligible.test(first + i)) {
+            if (scores[i] < topDistances[last] && isEligible.test(query, first + i)) {
                 int slot = last;
                 while (slot > 0 && scores[i] < topDistances[slot - 1]) {
                     topDistances[slot] = topDistances[slot - 1];
@@ -120,7 +119,7 @@ final class GroundTruth {
                 double difference = (double) queryVector[j] - row[j];
                 sum += set.metric() == Metric.DOT ? -(double) queryVector[j] * row[j] : difference * difference;
             }
-            distances[i] = isEligible.test(i) ? sum : Double.POSITIVE_INFINITY;
+            distances[i] = isEligible.test(query, i) ? sum : Double.POSITIVE_INFINITY;
         }
         double[] sorted = distances.clone();
         Arrays.sort(sorted);

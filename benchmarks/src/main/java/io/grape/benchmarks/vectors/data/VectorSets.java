@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Prepares benchmark datasets and caches them in the work directory. */
 public final class VectorSets {
@@ -36,6 +38,8 @@ public final class VectorSets {
     private static final int GLOVE_DIMENSION = 100;
     private static final int GLOSS_DIMENSION = 384;
     private static final int IMAGE_DIMENSION = 784;
+    private static final int TEXT_WORDS = 30;
+    private static final int VOCABULARY = 50_000;
     private static final long SEED = 5;
 
     private VectorSets() {}
@@ -87,6 +91,24 @@ public final class VectorSets {
                         : latent(name, dimension, workDir, Math.min(maxRows, LATENT_ROWS));
             }
         };
+    }
+
+    /** Returns a text for each row: the gloss that was embedded, or for other datasets words that follow Zipf's law. */
+    public static List<String> texts(VectorSet set, Path workDir) throws IOException {
+        if (set.name().equals("minilm-384")) {
+            return GlossEmbedding.glosses(workDir).subList(QUERIES, QUERIES + set.rows());
+        }
+        return IntStream.range(0, set.rows())
+                .mapToObj(row -> syntheticText(row, TEXT_WORDS))
+                .toList();
+    }
+
+    /** Returns words that depend only on the seed. Their log-uniform ranks follow Zipf's law. */
+    public static String syntheticText(long seed, int words) {
+        return new SplittableRandom(seed)
+                .doubles(words)
+                .mapToObj(exponent -> "w" + (int) Math.pow(VOCABULARY, exponent))
+                .collect(Collectors.joining(" "));
     }
 
     private static VectorSet hardShape(HardShape shape, Path workDir, int rows) throws IOException {

@@ -3,6 +3,7 @@ package io.grape.testbed.process;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
@@ -26,5 +27,11 @@ public final class Directories {
     public static Path recreate(Path directory) throws IOException {
         deleteRecursively(directory);
         return Files.createDirectories(directory);
+    }
+
+    /** Copies a directory to a path that does not exist yet. Sparse files stay sparse. */
+    public static void copy(Path source, Path target) throws IOException {
+        Files.createDirectories(target.toAbsolutePath().getParent());
+        Subprocess.run(Duration.ofHours(1), "cp", "-a", source.toString(), target.toString());
     }
 }

@@ -2,6 +2,7 @@ package io.grape.testbed.process;
 
 import io.grape.cli.demo.cluster.ShutdownHook;
 import io.grape.platform.JavaCommand;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,6 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** An external process that writes its output to a file. It is stopped on {@link #close} or when this JVM shuts down. */
 public final class Subprocess implements AutoCloseable {
@@ -115,5 +118,17 @@ public final class Subprocess implements AutoCloseable {
             process.destroyForcibly();
         }
         hook.close();
+    }
+
+    /** Returns a program in a directory or, if that is null, on the PATH. Returns null if the PATH lacks it. */
+    public static @Nullable Path find(String name, @Nullable Path directory) {
+        if (directory != null) {
+            return directory.resolve(name);
+        }
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .map(entry -> Path.of(entry, name))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElse(null);
     }
 }
