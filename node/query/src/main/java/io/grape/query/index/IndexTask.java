@@ -58,6 +58,7 @@ final class IndexTask implements Runnable {
 
     private @Nullable LuceneIndex index;
     private IndexLayout builtLayout = IndexLayout.EMPTY;
+    private boolean isMerged;
     private long lastBatchNs;
     private long lastCommitNs;
     private long lastFailureNs;
@@ -200,6 +201,7 @@ final class IndexTask implements Runnable {
                 LOG.debug("Payload index opened: directory={} pendingRows={}", directory, index.backlog());
             }
             searched = false;
+            isMerged = false;
             lastBatchNs = clock.nanoTime();
             index.define(target);
             index.update(view, maxRows, () -> closed || clock.nanoTime() - lastBatchNs > MAX_BATCH_NS);
@@ -264,6 +266,7 @@ final class IndexTask implements Runnable {
             indexBatch(BATCH_ROWS);
         } else if (clock.nanoTime() - lastBatchNs >= MAX_LAG_NS) {
             replacePrevious(null);
+            mergeOnce();
         }
         LuceneIndex open = Objects.requireNonNull(index);
         if (hasFinishedLongBuild() || clock.nanoTime() - lastCommitNs >= COMMIT_INTERVAL_NS) {
@@ -271,6 +274,19 @@ final class IndexTask implements Runnable {
             lastCommitNs = clock.nanoTime();
         }
         return open.backlog() > 0;
+    }
+
+    /** Reduces the number of segments, once per pause in the writes. */
+    private void mergeOnce() throws IOException {
+        Published latest = published;
+        if (!isMerged
+                && index != null
+                && latest != null
+                && latest.snapshot().segments().size() > 1) {
+            index.mergePairs();
+            publish(new Published(index.snapshot(), index.files(), latest.target(), latest.backlog()));
+        }
+        isMerged = true;
     }
 
     /** Returns true once per layout. After a crash, filters would read the payloads of all uncommitted rows. */

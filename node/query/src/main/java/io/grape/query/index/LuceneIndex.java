@@ -22,6 +22,7 @@ import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.LogByteSizeMergePolicy;
+import org.apache.lucene.index.LogMergePolicy;
 import org.apache.lucene.index.NumericDocValues;
 import org.apache.lucene.index.SegmentInfos;
 import org.apache.lucene.index.SerialMergeScheduler;
@@ -184,6 +185,20 @@ final class LuceneIndex implements Closeable {
         }
         pending.remove(0L, row + 1L);
         return added;
+    }
+
+    /**
+     * Merges neighboring segments of similar size, because a query looks up its terms in each segment. Doing so after every batch
+     * would slow a bulk load.
+     */
+    void mergePairs() throws IOException {
+        var merges = (LogMergePolicy) writer.getConfig().getMergePolicy();
+        merges.setMergeFactor(2);
+        try {
+            writer.maybeMerge();
+        } finally {
+            merges.setMergeFactor(LogMergePolicy.DEFAULT_MERGE_FACTOR);
+        }
     }
 
     /** Flushes the buffered documents and returns a snapshot, which the caller releases. */

@@ -3,7 +3,6 @@ package io.grape.query.index;
 import io.grape.vectors.model.Row;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.IntPredicate;
@@ -27,8 +26,6 @@ final class OrderedSearch {
     private record Cell(IndexSegment segment, PointValues.PointTree node, OrderKey bound) {}
 
     private record Candidate(int doc, OrderKey key) {}
-
-    private record Match(int row, OrderKey key) {}
 
     /** Receives the keys of the documents in a leaf of a BKD tree. */
     @FunctionalInterface
@@ -95,24 +92,17 @@ final class OrderedSearch {
                 candidates.add(new Candidate(doc, key));
             }
         });
-        // Rows are fastest to look up in document order.
-        candidates.sort(Comparator.comparingInt(Candidate::doc));
+        // In this order, few entries are looked up and later displaced. A leaf is sorted, so this takes about one pass.
+        candidates.sort((a, b) -> a.key().compare(b.key(), descending));
         IndexSegment.RowLookup lookup = leaf.segment().rowLookup();
-        List<Match> matches = new ArrayList<>();
-        for (Candidate candidate : candidates) {
-            int row = lookup.row(candidate.doc());
+        OrderKey limit = worst;
+        for (int i = 0; i < candidates.size() && isCompetitive(candidates.get(i).key(), limit); i++) {
+            int row = lookup.row(candidates.get(i).doc());
             if (rows.contains(row)) {
-                matches.add(new Match(row, candidate.key()));
+                NumberKey value = candidates.get(i).key().value();
+                top.offer(row, value.rounded(), value.number(), accepts);
+                limit = worstKey();
             }
-        }
-        // In this order, few entries are tested and later displaced.
-        matches.sort((a, b) -> a.key().compare(b.key(), descending));
-        for (Match match : matches) {
-            if (!isCompetitive(match.key(), worstKey())) {
-                return;
-            }
-            NumberKey value = match.key().value();
-            top.offer(match.row(), value.rounded(), value.number(), accepts);
         }
     }
 

@@ -67,6 +67,26 @@ class StoreIndexTest {
     }
 
     @Test
+    void pauseInTheWritesLeavesFewSegments() throws IOException {
+        for (int batch = 0; batch < 8; batch++) {
+            fixture.task.indexBatch(Math.ceilDiv(POINTS, 8));
+        }
+        fixture.task.run();
+        assertThat(fixture.<Integer>search(
+                        searcher -> searcher.view().segments().size()))
+                .isEqualTo(8);
+
+        fixture.nowNs += TimeUnit.SECONDS.toNanos(1);
+        fixture.task.run();
+
+        assertThat(fixture.<Integer>search(
+                        searcher -> searcher.view().segments().size()))
+                .isLessThanOrEqualTo(2);
+        assertIndexed();
+        assertAnswers();
+    }
+
+    @Test
     void restartKeepsTheDocumentsOfUnchangedRows() throws IOException {
         fixture.store.checkpoint(0);
         fixture.store.setPayload(IndexFixture.row(1001, "{}"));
