@@ -314,7 +314,7 @@ final class ChecksummedDirectory extends FilterDirectory {
         private long assemble(long position, int bytes) throws IOException {
             long value = 0;
             for (int i = 0; i < bytes; i++) {
-                value |= Byte.toUnsignedLong(readByte(position + i)) << i * Byte.SIZE;
+                value |= Byte.toUnsignedLong(readByte(position + i)) << (i * Byte.SIZE);
             }
             return value;
         }
