@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -70,6 +71,23 @@ class DenseBackfillTest {
             Collections.shuffle(ids, random);
         }
         store = store.compactInto(directory.resolve("compacted"), false);
+        assertEveryPointIsFound();
+    }
+
+    @Test
+    void twoIndexingThreadsLoseNoPoint() {
+        for (int round = 1; round <= 3; round++) {
+            for (int id = 0; id < POINTS; id++) {
+                write(id, round % 2 == 1);
+            }
+        }
+        try (GraphIndexer worker = store.indexer().newWorker()) {
+            CompletableFuture<Void> other = CompletableFuture.runAsync(() -> GraphSearchTest.drain(worker));
+            GraphSearchTest.drain(store.indexer());
+            other.join();
+        }
+        GraphSearchTest.drain(store.indexer());
+
         assertEveryPointIsFound();
     }
 
