@@ -79,7 +79,8 @@ final class Decimals {
 
     /** Returns a word with the values of the eight digits of a number. Multiplying and shifting divides each part. */
     private static long splitDigits(int number) {
-        long quads = (number / 10_000) | ((long) (number % 10_000) << 32);
+        long upper = (number * 109_951_163L) >>> 40;
+        long quads = upper | ((number - 10_000 * upper) << 32);
         long hundreds = ((quads * 10_486) >>> 20) & 0x0000007F0000007FL;
         long pairs = hundreds | ((quads - 100 * hundreds) << 16);
         long tens = ((pairs * 103) >>> 10) & 0x000F000F000F000FL;
@@ -132,6 +133,9 @@ final class Decimals {
         int isInside = (int) ((Math.abs(nearestTen * ONE - scaled) - reach) >> 63);
         int significand = nearest + ((nearestTen - nearest) & isInside);
 
+        if (Math.abs(value) >= 1e-3f && Math.abs(value) < 1) {
+            return layOutFraction(significand, -exponent, out, at);
+        }
         if (significand >= NINE_DIGITS) {
             return layOut(1, splitDigits(significand - NINE_DIGITS), exponent + 8, out, at);
         }
@@ -141,17 +145,21 @@ final class Decimals {
         return layOut((int) digits & 0xFF, digits >>> 8, exponent + 7 - leadingZeros, out, at);
     }
 
+    /** Writes a fraction with 8 to 10 places, less its trailing zeros. Most components take this path, which has no branches. */
+    private static int layOutFraction(int significand, int places, byte[] out, int at) {
+        int ninthDigit = (NINE_DIGITS - 1 - significand) >>> 31;
+        long digits = splitDigits(significand - ninthDigit * NINE_DIGITS);
+        int end = at + 2 + places;
+        WORDS.set(out, at, ZEROS);
+        out[end - 9] = (byte) ('0' + ninthDigit);
+        out[at + 1] = '.';
+        WORDS.set(out, end - 8, digits | ZEROS);
+        return end - (Long.numberOfLeadingZeros(digits) >>> 3);
+    }
+
     /** Writes {@code first.rest} times ten to the {@code exponent}, where {@code rest} is a word of digit values. */
     private static int layOut(int first, long rest, int exponent, byte[] out, int at) {
         int restLength = Long.BYTES - (Long.numberOfLeadingZeros(rest) >>> 3);
-        if (exponent < 0 && exponent >= -3) {
-            WORDS.set(out, at, ZEROS);
-            out[at + 1] = '.';
-            int firstAt = at + 1 - exponent;
-            out[firstAt] = (byte) ('0' + first);
-            WORDS.set(out, firstAt + 1, rest | ZEROS);
-            return firstAt + 1 + restLength;
-        }
         boolean isPlain = exponent >= 0 && exponent < 7;
         int beforePoint = isPlain ? exponent : 0;
         int point = at + 1 + beforePoint;

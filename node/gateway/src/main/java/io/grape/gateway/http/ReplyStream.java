@@ -23,10 +23,10 @@ final class ReplyStream extends OutputStream {
     private static final int MIN_COMPRESSED_BYTES = 8 << 10;
     private static final Pattern NO_IDENTITY = Pattern.compile("(?i)(identity|\\*) *; *q=0\\.?0*");
 
-    private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
+    private final Bytes pending = new Bytes();
     private final Response response;
     private final IntConsumer progress;
-    private final ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    private final Bytes compressed = new Bytes();
     private @Nullable FastGzip gzip;
 
     ReplyStream(Response response, IntConsumer progress) {
@@ -70,7 +70,7 @@ final class ReplyStream extends OutputStream {
                 gzip.finish();
             }
         }
-        Content.Sink.write(response, isLast, ByteBuffer.wrap((gzip == null ? pending : compressed).toByteArray()));
+        Content.Sink.write(response, isLast, (gzip == null ? pending : compressed).view());
         progress.accept(pending.size());
         pending.reset();
         compressed.reset();
@@ -94,6 +94,13 @@ final class ReplyStream extends OutputStream {
         boolean insists =
                 headers.getCSV(HttpHeader.ACCEPT_ENCODING, false).stream().anyMatch(NO_IDENTITY.asMatchPredicate());
         return !isLocal || isProxied || insists;
+    }
+
+    private static final class Bytes extends ByteArrayOutputStream {
+        /** Returns the content without a copy, which is safe because writing to the response blocks. */
+        ByteBuffer view() {
+            return ByteBuffer.wrap(buf, 0, count);
+        }
     }
 
     private static final class FastGzip extends GZIPOutputStream {
