@@ -179,9 +179,7 @@ public final class QueriesBenchmark extends ClusterBenchmark {
         try {
             try (Arena arena = Arena.ofShared()) {
                 prepareGrape(home, arena);
-                for (Configuration configuration : configurations) {
-                    prepareQdrant(configuration == Configuration.INT8, home, arena);
-                }
+                prepareQdrant(home, arena);
             }
             measureKinds();
             for (Contender contender : contenders) {
@@ -222,19 +220,23 @@ public final class QueriesBenchmark extends ClusterBenchmark {
         load(new Contender(GRAPE, server, false, workload), arena);
     }
 
-    private void prepareQdrant(boolean isInt8, Path home, Arena arena) throws IOException {
-        String name = isInt8 ? "Qdrant int8" : "Qdrant";
+    private void prepareQdrant(Path home, Arena arena) throws IOException {
         Path program = qdrant.program();
-        if (qdrantUrls != null) {
-            load(new Contender(name, ApiServer.at(qdrantUrls), isInt8, workload), arena);
-            servers.metadata("memory of Qdrant", "of one running server, with all its collections");
-        } else if (program != null) {
-            startQdrant(name, isInt8, program, home, arena);
-        } else {
+        if (qdrantUrls == null && program == null) {
             note("left out: Qdrant", "not on the PATH; use --qdrant or --qdrant-url");
             return;
         }
-        note(name, qdrant.describe(contenders.getLast().server));
+        for (Configuration configuration : configurations) {
+            boolean isInt8 = configuration == Configuration.INT8;
+            String name = isInt8 ? "Qdrant int8" : "Qdrant";
+            if (qdrantUrls != null) {
+                load(new Contender(name, ApiServer.at(qdrantUrls), isInt8, workload), arena);
+                servers.metadata("memory of Qdrant", "of one running server, with all its collections");
+            } else {
+                startQdrant(name, isInt8, program, home, arena);
+            }
+        }
+        note("Qdrant", qdrant.describe(contenders.getLast().server));
     }
 
     /** The server never runs on the kept data itself, because the writes of one run would slow the reads of the next. */

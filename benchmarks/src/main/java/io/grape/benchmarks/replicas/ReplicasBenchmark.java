@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
             "Qdrant is skipped if it is not found."
         },
         footerHeading = "%nExamples:%n",
-        footer = "  grape bench replicas --systems grape --quick")
+        footer = "  grape bench replicas --quick")
 public final class ReplicasBenchmark extends ClusterBenchmark {
     @Option(names = "--systems", split = ",", description = "Any of grape, qdrant and qdrant-strong.")
     private List<Target> targets = List.of(Target.values());
