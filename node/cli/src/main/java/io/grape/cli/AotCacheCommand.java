@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.raft.journal.SyncPolicy;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -15,6 +16,7 @@ final class AotCacheCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return new WarmUp(ROUNDS, Duration.ofMinutes(1), false).run() ? ExitCode.OK : ExitCode.INTERNAL_ERROR;
+        var shape = new WarmUp.Shape(true, false, true, SyncPolicy.FORCE);
+        return new WarmUp(ROUNDS, Duration.ofMinutes(1), shape).run() ? ExitCode.OK : ExitCode.INTERNAL_ERROR;
     }
 }

@@ -39,6 +39,7 @@ import picocli.CommandLine.ParameterException;
 final class ClusterCommand extends BaseCommand implements Runnable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
     private static final Duration GREEN_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(45);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     /** The {@code --directory} option shared by the subcommands. */
@@ -61,7 +62,7 @@ final class ClusterCommand extends BaseCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Starts a local cluster in the background and waits for a leader.")
+            description = "Starts a local cluster in the background and waits until it has a leader and has warmed up.")
     int start(
             @Mixin DirectoryOption directoryOption,
             @Option(
@@ -99,9 +100,13 @@ final class ClusterCommand extends BaseCommand implements Runnable {
                 ClusterSpec.sharingMachine(nodes, directory, GrapeCli.class.getName(), syncPolicy, List.of());
         try (LocalCluster cluster = LocalCluster.create(clusterSpec, true)) {
             cluster.configure("journal: { back-end: " + backEnd.configName() + " }\n");
+            cluster.enableWarmUp();
             cluster.startAll();
             awaitLeader(cluster);
             cluster.awaitGateways(START_TIMEOUT);
+            // A lasting problem is left for the status to explain.
+            long deadlineNs = System.nanoTime() + READY_TIMEOUT.toNanos();
+            Await.until("the warm-up", START_TIMEOUT, () -> cluster.isReady() || System.nanoTime() - deadlineNs > 0);
             ClusterRecord.of(cluster).write(directory);
             cluster.leaveRunning();
             PrintWriter out = out();

@@ -2,10 +2,12 @@ package io.grape.cli;
 
 import io.grape.cli.demo.cluster.ShutdownHook;
 import io.grape.gateway.Exercise;
+import io.grape.gateway.Gateway;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.QuietScope;
 import io.grape.raft.core.BootstrapPolicy;
+import io.grape.raft.journal.SyncPolicy;
 import io.grape.server.security.ServerKey;
 import io.grape.transport.FreePorts;
 import io.grape.transport.tls.DevelopmentCa;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -20,14 +23,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.agrona.CloseHelper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the JVM load and compile the request code, by running an {@link Exercise} on a temporary node in this process.
+ * Makes the JVM load and compile the request code, by running an {@link Exercise} on a temporary cluster in this process.
  *
- * <p>That node shares no state with the real one. Its clients need a random key, its peers a certificate of a new CA,
- * and its files, including the media driver's, are in a private directory. An instance runs once.
+ * <p>That cluster shares no state with the real node. Its clients need a random key, and its files, including the media
+ * drivers', are in a private directory. An instance runs once.
  */
 final class WarmUp {
     static final int ROUNDS = 40;
@@ -39,19 +45,36 @@ final class WarmUp {
 
     private final int rounds;
     private final Duration limit;
-    private final boolean usesTls;
+    private final Shape shape;
     private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
     private volatile boolean isCancelled;
 
-    WarmUp(int rounds, Duration limit, boolean usesTls) {
+    /**
+     * What the temporary cluster copies from the real node, because compiled code that meets another case is discarded.
+     *
+     * @param isReplicated whether to run a leader and a follower instead of one node
+     * @param hasHttpTls whether REST and gRPC use TLS
+     * @param hasPeerTls whether peers need a certificate, which then is one of a new CA
+     */
+    record Shape(boolean isReplicated, boolean hasHttpTls, boolean hasPeerTls, SyncPolicy sync) {
+        static Shape of(NodeConfig config, Gateway gateway) {
+            boolean isReplicated = config.members().size() > 1;
+            boolean hasHttpTls = gateway.httpUrl().startsWith("https:");
+            boolean hasPeerTls =
+                    !isReplicated || hasHttpTls || config.operation().security().tlsCa() != null;
+            return new Shape(isReplicated, hasHttpTls, hasPeerTls, config.syncPolicy());
+        }
+    }
+
+    WarmUp(int rounds, Duration limit, Shape shape) {
         this.rounds = rounds;
         this.limit = limit;
-        this.usesTls = usesTls;
+        this.shape = shape;
     }
 
     /** Returns within the time limit. After a failure or a timeout, logs a warning and returns false. */
     boolean run() throws InterruptedException {
-        // The last fifth of the time is for stopping the temporary node.
+        // The last fifth of the time is for stopping the temporary nodes.
         long deadlineNs = System.nanoTime() + limit.toNanos() / 5 * 4;
         Thread.ofPlatform().name("grape-warm-up").daemon().start(() -> {
             try (QuietScope _ = QuietScope.open();
@@ -89,32 +112,59 @@ final class WarmUp {
         }
         List<Path> parents = List.of(Path.of(System.getProperty("java.io.tmpdir")), Path.of("/dev/shm"));
         String key = UUID.randomUUID().toString();
-        try (ScratchDirectory scratch = ScratchDirectory.create(parents, REQUIRED_SPACE_MIB);
-                ServedNode node = ServedNode.launch(configure(scratch.files(), key), BootstrapPolicy.ALL_MEMBERS)) {
-            Path ca = usesTls ? scratch.files().resolve("ca.pem") : null;
-            Exercise.run(
-                    node.awaitGateway().orElseThrow(),
-                    key,
-                    ca,
-                    round -> round < rounds && !isCancelled && System.nanoTime() - deadlineNs < 0);
+        try (ScratchDirectory scratch = ScratchDirectory.create(parents, REQUIRED_SPACE_MIB)) {
+            List<ServedNode> nodes = new ArrayList<>();
+            try {
+                configure(scratch.files(), key)
+                        .forEach(config -> nodes.add(ServedNode.launch(config, BootstrapPolicy.ALL_MEMBERS)));
+                Exercise.run(
+                        nodes.stream()
+                                .map(node -> node.awaitGateway().orElseThrow())
+                                .toList(),
+                        key,
+                        shape.hasHttpTls() ? scratch.files().resolve("ca.pem") : null,
+                        round -> round < rounds && !isCancelled && System.nanoTime() - deadlineNs < 0);
+            } finally {
+                CloseHelper.closeAll(nodes);
+            }
         }
     }
 
-    /** Returns the configuration of the temporary node, and writes its certificates. */
-    NodeConfig configure(Path directory, String key) throws IOException {
-        DevelopmentCa.issue(directory, "node", List.of("127.0.0.1"));
-        String driver = directory.resolve("aeron").toString().replace("'", "''");
-        String yaml = """
-                cluster: { shards: 16, members: [ { id: 0, endpoint: '127.0.0.1:%s' } ] }
-                aeron: { directory: '%s' }
-                http: { port: 0, grpc-port: 0, plain-text: %b }
-                tls: { ca: ca.pem, certificate: node.pem, key: node.key }
-                sync: { policy: none }
+    /** Returns the configurations of the temporary nodes, and writes their certificate. */
+    List<NodeConfig> configure(Path directory, String key) throws IOException {
+        if (shape.hasPeerTls()) {
+            DevelopmentCa.issue(directory, "node", List.of("127.0.0.1"));
+        }
+        List<Integer> ports = FreePorts.find(shape.isReplicated() ? 2 : 1);
+        String members = IntStream.range(0, ports.size())
+                .mapToObj(id -> "{ id: %s, endpoint: '127.0.0.1:%s' }".formatted(id, ports.get(id)))
+                .collect(Collectors.joining(", "));
+        return IntStream.range(0, ports.size())
+                .mapToObj(id ->
+                        NodeConfigFile.parse(yaml(id, members, directory), directory, Map.of(ServerKey.VARIABLE, key)))
+                .toList();
+    }
+
+    private String yaml(int nodeId, String members, Path directory) {
+        String driver = directory.resolve("aeron-" + nodeId).toString().replace("'", "''");
+        String tls = "tls: { ca: ca.pem, certificate: node.pem, key: node.key }";
+        return """
+                node: { id: %1$s }
+                data: { directory: data-%1$s }
+                cluster: { shards: 16, members: [ %2$s ] }
+                aeron: { directory: '%3$s' }
+                http: { port: 0, grpc-port: 0, plain-text: %4$b }
+                sync: { policy: %5$s }
                 journal: { segment-mib: 16, min-free-mib: 16 }
                 threading: shared
-                threads: { query-workers: 1 }
                 index: { min-rows: 256, builders: 1 }
-                """.formatted(FreePorts.find(1).getFirst(), driver, !usesTls);
-        return NodeConfigFile.parse(yaml, directory, Map.of(ServerKey.VARIABLE, key));
+                %6$s
+                """.formatted(
+                        nodeId,
+                        members,
+                        driver,
+                        shape.hasPeerTls() && !shape.hasHttpTls(),
+                        shape.sync().configName(),
+                        shape.hasPeerTls() ? tls : "");
     }
 }

@@ -3,6 +3,7 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.raft.journal.SyncPolicy;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -92,7 +93,7 @@ class WarmUpSystemTest {
         start(200);
         shell.await(
                 "the temporary node",
-                () -> scratchDirectories().stream().anyMatch(root -> Files.exists(root.resolve("files/aeron"))));
+                () -> scratchDirectories().stream().anyMatch(root -> Files.exists(root.resolve("files/aeron-0"))));
         shell.kill(0);
         Path abandoned = scratchDirectories().getFirst();
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(abandoned)))
@@ -119,10 +120,11 @@ class WarmUpSystemTest {
     }
 
     @Test
-    void exerciseSucceedsOverTlsAndRecordsNoEvents() throws Exception {
+    void replicatedExerciseSucceedsOverTlsAndRecordsNoEvents() throws Exception {
         try (Recording recording = new Recording()) {
             recording.start();
-            assertThat(new WarmUp(2, Shell.TIMEOUT, true).run()).isTrue();
+            assertThat(new WarmUp(2, Shell.TIMEOUT, new WarmUp.Shape(true, true, true, SyncPolicy.FORCE)).run())
+                    .isTrue();
             recording.dump(directory.resolve("events.jfr"));
         }
         assertThat(RecordingFile.readAllEvents(directory.resolve("events.jfr")))
@@ -131,7 +133,9 @@ class WarmUpSystemTest {
 
     @Test
     void temporaryNodeAuthenticatesClientsAndPeers() throws IOException {
-        var config = new WarmUp(1, Shell.TIMEOUT, false).configure(scratch, KEY);
+        var config = new WarmUp(1, Shell.TIMEOUT, new WarmUp.Shape(false, false, true, SyncPolicy.NONE))
+                .configure(scratch, KEY)
+                .getFirst();
         assertThat(config.operation().security().requiresKeys()).isTrue();
         assertThat(config.operation().security().tlsCa()).startsWith(scratch);
         assertThat(config.aeron().directory()).startsWith(scratch.toString());

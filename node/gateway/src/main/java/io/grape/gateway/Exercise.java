@@ -36,11 +36,15 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Sends typical upserts and searches to a gateway over REST and gRPC. It creates a collection, and does not delete it. */
+/** Sends typical writes and searches to the gateways of a cluster over REST and gRPC. It creates a collection, and does not delete it. */
 public final class Exercise {
     private static final int DIMENSION = 32;
     private static final int POINTS_PER_ROUND = 64;
     private static final int REPEATS_PER_ROUND = 4;
+
+    /** The single writes that each gateway sends per round and node. A batch runs the commit path only once. */
+    private static final int WRITES_PER_ROUND = 16;
+
     private static final int TIMEOUT_MS = 30_000;
 
     private static final List<String> REST_OPTIONS = List.of(
@@ -65,28 +69,37 @@ public final class Exercise {
     /**
      * Sends rounds of requests, and throws if one fails.
      *
-     * @param gateway a gateway that listens on 127.0.0.1
+     * @param gateways gateways that listen on 127.0.0.1
      * @param key an admin key
      * @param ca the issuer of the gateway's certificate, or null for plain text
      * @param continues tests the number of completed rounds
      */
-    public static void run(Gateway gateway, String key, @Nullable Path ca, IntPredicate continues)
+    public static void run(List<Gateway> gateways, String key, @Nullable Path ca, IntPredicate continues)
             throws IOException, GeneralSecurityException {
-        var exercise = new Exercise(gateway.httpUrl() + "/collections/exercise", key, ca == null ? null : trusting(ca));
+        SSLSocketFactory tls = ca == null ? null : trusting(ca);
+        List<Exercise> exercises = gateways.stream()
+                .map(gateway -> new Exercise(gateway.httpUrl() + "/collections/exercise", key, tls))
+                .toList();
         ChannelCredentials credentials = ca == null
                 ? InsecureChannelCredentials.create()
                 : TlsChannelCredentials.newBuilder().trustManager(ca.toFile()).build();
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("api-key", Metadata.ASCII_STRING_MARSHALLER), key);
         ManagedChannel channel = NettyChannelBuilder.forAddress(
-                        new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], gateway.grpcPort()),
+                        new InetSocketAddress(
+                                InetAddress.getAllByName("127.0.0.1")[0],
+                                gateways.getFirst().grpcPort()),
                         credentials)
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .directExecutor()
                 .build();
         try {
             for (int round = 0; continues.test(round); round++) {
+                Exercise exercise = exercises.get(round % exercises.size());
                 exercise.restRound(round);
+                for (Exercise writer : exercises) {
+                    writer.writeOneAtATime(WRITES_PER_ROUND * exercises.size());
+                }
                 exercise.grpcRound(
                         PointsGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS));
             }
@@ -102,8 +115,7 @@ public final class Exercise {
         }
         StringJoiner points = new StringJoiner(", ", "{'points': [", "]}");
         for (int i = 0; i < POINTS_PER_ROUND; i++) {
-            points.add("{'id': %s, 'vector': %s, 'payload': {'tag': 't%s', 'rank': %s}}"
-                    .formatted(round * POINTS_PER_ROUND + i, vector(), i % 4, i));
+            points.add(point(round * POINTS_PER_ROUND + i));
         }
         send("PUT", "/points?wait=true", points.toString());
         send("POST", round % 2 == 0 ? "/points/count" : "/points/scroll", "{}");
@@ -116,6 +128,22 @@ public final class Exercise {
                 send("POST", "/points/query", "{'query': " + rest);
             }
         }
+    }
+
+    private void writeOneAtATime(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            int id = random.nextInt(POINTS_PER_ROUND);
+            send("PUT", "/points?wait=true", "{'points': [" + point(id) + "]}");
+            if (i % 8 == 0) {
+                send("POST", "/points/payload?wait=true", "{'payload': {'seen': " + i + "}, 'points': [" + id + "]}");
+                send("POST", "/points", "{'ids': [" + id + "], 'with_vector': true}");
+            }
+        }
+    }
+
+    private String point(int id) {
+        return "{'id': %s, 'vector': %s, 'payload': {'tag': 't%s', 'rank': %s}}"
+                .formatted(id, vector(), id % 4, id % POINTS_PER_ROUND);
     }
 
     private void grpcRound(PointsGrpc.PointsBlockingStub stub) throws IOException {

@@ -9,8 +9,11 @@ import io.grape.server.security.ServerKey;
 import io.grape.transport.FreePorts;
 import io.grape.transport.tls.DevelopmentCa;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
+import java.net.Proxy;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -244,6 +247,31 @@ public final class LocalCluster implements AutoCloseable {
             requireRunning();
             return nodeIds().stream().allMatch(id -> accepts(ports.get(id - 1)) && accepts(grpcPorts.get(id - 1)));
         });
+    }
+
+    /** Makes the nodes warm up, as those of {@code grape serve} do by default. Call before any node starts. */
+    public void enableWarmUp() throws IOException {
+        for (int nodeId : nodeIds()) {
+            Path file = NodeProcess.configFile(spec.directory().resolve("node-" + nodeId));
+            Files.writeString(file, Files.readString(file).replace("warm-up: { max-s: 0 }\n", ""));
+        }
+    }
+
+    /** Returns whether the readiness probe of every node succeeds. */
+    public boolean isReady() {
+        requireRunning();
+        return nodeIds().stream().allMatch(this::isReady);
+    }
+
+    private boolean isReady(int nodeId) {
+        try {
+            var probe = (HttpURLConnection)
+                    URI.create(httpUrl(nodeId) + "/readyz").toURL().openConnection(Proxy.NO_PROXY);
+            probe.setReadTimeout(Math.toIntExact(STOP_TIMEOUT.toMillis()));
+            return probe.getResponseCode() == HttpURLConnection.HTTP_OK;
+        } catch (IOException notListening) {
+            return false;
+        }
     }
 
     private static boolean accepts(int port) {
