@@ -78,7 +78,7 @@ final class Dispatcher extends Handler.Abstract {
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
-        new Exchange(request).serve(response, callback);
+        RequestThreads.handle(() -> new Exchange(request).serve(response, callback));
         return true;
     }
 

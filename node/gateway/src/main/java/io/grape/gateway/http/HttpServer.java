@@ -6,15 +6,19 @@ import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
 import java.io.IOException;
 import java.nio.channels.SelectableChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadFactory;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SelectorManager;
+import org.eclipse.jetty.io.SocketChannelEndPoint;
+import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
@@ -33,9 +37,11 @@ public final class HttpServer implements AutoCloseable {
     private static final int MAX_PENDING_ACCEPTS = 32;
 
     private final Server server;
+    private final RequestThreads requests;
     private final int port;
 
-    private HttpServer(Server server, int port) {
+    private HttpServer(Server server, RequestThreads requests, int port) {
+        this.requests = requests;
         this.server = server;
         this.port = port;
     }
@@ -50,9 +56,8 @@ public final class HttpServer implements AutoCloseable {
         threads.setName("grape-http");
         threads.setDaemon(true);
         threads.setReservedThreads(0);
-        // One virtual thread reads, executes and answers a request.
-        ThreadFactory requests = Thread.ofVirtual().name("grape-request").factory();
-        threads.setVirtualThreadsExecutor(task -> requests.newThread(task).start());
+        RequestThreads requests = new RequestThreads();
+        threads.setVirtualThreadsExecutor(requests);
         Server server = new Server(threads);
         SlowClientMonitor slowClients =
                 new SlowClientMonitor(server.getScheduler(), settings.limits().clientTimeout(), backend.connections());
@@ -76,7 +81,7 @@ public final class HttpServer implements AutoCloseable {
         LifeCycle.start(server);
         slowClients.run();
         hangUps.run();
-        return new HttpServer(server, connector.getLocalPort());
+        return new HttpServer(server, requests, connector.getLocalPort());
     }
 
     private static ServerConnector connector(Server server, GatewaySettings settings, SlowClientMonitor slowClients) {
@@ -91,10 +96,16 @@ public final class HttpServer implements AutoCloseable {
         config.addCustomizer(new SecureRequestCustomizer(false));
         HttpConnectionFactory http = new HttpConnectionFactory(config);
         http.addBean(slowClients);
-        ServerConnector connector = settings.tls() == null
-                ? new ServerConnector(server, 1, 1, http)
-                : new ServerConnector(
-                        server, 1, 1, new SslConnectionFactory(tls(settings.tls()), http.getProtocol()), http);
+        ConnectionFactory[] protocols = settings.tls() == null
+                ? new ConnectionFactory[] {http}
+                : new ConnectionFactory[] {new SslConnectionFactory(tls(settings.tls()), http.getProtocol()), http};
+        ServerConnector connector = new ServerConnector(server, 1, 1, protocols) {
+            @Override
+            protected SocketChannelEndPoint newEndPoint(
+                    SocketChannel channel, ManagedSelector selector, SelectionKey key) {
+                return RequestThreads.newEndPoint(channel, selector, key, getScheduler());
+            }
+        };
         connector.setHost(settings.host());
         connector.setPort(settings.httpPort());
         connector.setAcceptQueueSize(settings.limits().maxConnections());
@@ -145,5 +156,6 @@ public final class HttpServer implements AutoCloseable {
     @Override
     public void close() {
         LifeCycle.stop(server);
+        requests.close();
     }
 }
