@@ -32,6 +32,7 @@ final class NodeRunner {
             // Frees the buffers of the warm-up and promotes the objects of startup. Otherwise the first young
             // collections would copy them, and pause a node that is by then serving requests.
             System.gc();
+            IdleCollector.start();
             served.node().setWarmingUp(false);
             printBanner(config, gateway, out);
             served.node().awaitShutdown();

@@ -3,7 +3,7 @@ package io.grape.client.internal.session;
 import java.util.BitSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestPool {
     private final RequestSlot[] slots;
-    private final ManyToManyConcurrentArrayQueue<RequestSlot> free;
+
+    /** One bit per free slot. The lowest is taken, so only as many buffers grow as requests are ever in flight at once. */
+    private final AtomicLongArray free;
+
     private final Semaphore permits;
 
     /**
@@ -22,12 +25,12 @@ final class RequestPool {
 
     RequestPool(int size) {
         slots = new RequestSlot[size];
-        free = new ManyToManyConcurrentArrayQueue<>(Math.max(2, size));
+        free = new AtomicLongArray(Math.ceilDiv(size, Long.SIZE));
         permits = new Semaphore(size);
         inFlight = new BitSet(size);
         for (int i = 0; i < size; i++) {
             slots[i] = new RequestSlot(i);
-            free.offer(slots[i]);
+            markFree(i);
         }
     }
 
@@ -56,12 +59,21 @@ final class RequestPool {
         return true;
     }
 
+    /** The caller holds a permit, so a slot is free, although another thread may take the one that it sees first. */
     private RequestSlot take() {
-        RequestSlot slot;
-        do {
-            slot = free.poll();
-        } while (slot == null);
-        return slot;
+        int word = 0;
+        while (true) {
+            long bits = free.get(word);
+            if (bits == 0) {
+                word = (word + 1) % free.length();
+            } else if (free.compareAndSet(word, bits, bits & (bits - 1))) {
+                return slots[word * Long.SIZE + Long.numberOfTrailingZeros(bits)];
+            }
+        }
+    }
+
+    private void markFree(int index) {
+        free.getAndAccumulate(index / Long.SIZE, 1L << index, (bits, bit) -> bits | bit);
     }
 
     /** Returns a slot to the pool. Thread-safe. */
@@ -74,7 +86,7 @@ final class RequestPool {
         }
         slot.resplitter = null;
         slot.state = RequestSlot.State.FREE;
-        free.offer(slot);
+        markFree(slot.index);
         permits.release();
     }
 

@@ -41,4 +41,19 @@ class RequestPoolTest {
         assertThat(visited).containsExactly(0, 63, 64, 129);
         assertThat(pool.firstInFlight()).isNull();
     }
+
+    @Test
+    void requestsInSequenceGrowOnlyOneBuffer() throws InterruptedException {
+        RequestPool slots = new RequestPool(130);
+        RequestSlot[] all = new RequestSlot[slots.size()];
+        assertThat(slots.tryAcquire(all, all.length)).isTrue();
+        assertThat(all).doesNotHaveDuplicates();
+        List.of(all).reversed().forEach(slots::release);
+
+        for (int i = 0; i < all.length; i++) {
+            RequestSlot slot = slots.acquire(0);
+            assertThat(slot).isSameAs(all[0]);
+            slots.release(slot);
+        }
+    }
 }
