@@ -30,6 +30,12 @@ public final class PageProbe {
         return NativeMemory.IS_LINUX && cachedPages(address, 1) == 0;
     }
 
+    /** Returns whether every page of a range of at most {@link #MAX_BYTES} is known to be in memory. */
+    public boolean isCached(long address, long bytes) {
+        long pages = Math.ceilDiv((address & (NativeMemory.PAGE_BYTES - 1)) + bytes, NativeMemory.PAGE_BYTES);
+        return NativeMemory.IS_LINUX && cachedPages(address, bytes) == pages;
+    }
+
     /** Returns how many pages of a range are in memory, or -1 if that is unknown. Linux only. */
     public int cachedPages(long address, long bytes) {
         long start = address & -NativeMemory.PAGE_BYTES;

@@ -1,6 +1,7 @@
 package io.grape.vectors;
 
 import io.grape.platform.HotPath;
+import io.grape.platform.PageProbe;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
@@ -32,6 +33,7 @@ final class ExactScorer implements RowCollector {
     private final QueryDistance distance;
     private final TopK topK;
     private final float[] distances;
+    private final PageProbe probe = new PageProbe();
     private @Nullable RowFilter filter;
     private WorkMeter meter = WorkMeter.UNLIMITED;
     private long scanned;
@@ -128,7 +130,7 @@ final class ExactScorer implements RowCollector {
             meter.charge((long) count * strideBytes);
             // Points are often overwritten or deleted in the order in which they were written.
             if (hasVisibleRow(first, count)) {
-                vectors.readAhead(first, count);
+                vectors.readAhead(first, count, probe);
                 distance.toAll(vectors.address(first), count, distances);
                 collectBlock(first, count);
                 scanned += count;

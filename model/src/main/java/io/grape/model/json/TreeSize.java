@@ -8,6 +8,8 @@ public final class TreeSize {
     /** The bits of a word that only characters from {@code @} upwards have. Vectors have few, and are taken a word at a time. */
     private static final long LETTERS_AND_BRACKETS = 0xC0C0C0C0C0C0C0C0L;
 
+    private static final int STRING_BYTE_COST = 4;
+
     /** By character outside a string. */
     private static final int[] TOKEN_BYTES = new int[256];
 
@@ -33,7 +35,9 @@ public final class TreeSize {
         int at = 0;
         for (; at + Long.BYTES <= length; at += Long.BYTES) {
             long word = Decimals.word(text, at);
-            if (inString || ((word & LETTERS_AND_BRACKETS) | find(word, '"') | find(word, ':')) != 0) {
+            if (inString && !escaped && ((word & Decimals.HIGH_BITS) | find(word, '"') | find(word, '\\')) == 0) {
+                bytes += STRING_BYTE_COST * Long.BYTES;
+            } else if (inString || ((word & LETTERS_AND_BRACKETS) | find(word, '"') | find(word, ':')) != 0) {
                 addBytes(text, at, at + Long.BYTES);
             } else {
                 bytes += (long) TOKEN_BYTES[','] * Long.bitCount(find(word, ','));
@@ -54,7 +58,7 @@ public final class TreeSize {
             if (inString) {
                 inString = escaped || b != '"';
                 escaped = !escaped && b == '\\';
-                bytes += 4;
+                bytes += STRING_BYTE_COST;
             } else {
                 inString = b == '"';
                 bytes += TOKEN_BYTES[b & 0xFF];

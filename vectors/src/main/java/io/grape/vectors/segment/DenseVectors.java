@@ -2,6 +2,7 @@ package io.grape.vectors.segment;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
+import io.grape.platform.PageProbe;
 import io.grape.platform.RowHash;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
@@ -11,6 +12,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
 import org.agrona.BitUtil;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The values of one dense column, with a slot for every row appended since the column was added.
@@ -105,11 +107,22 @@ public final class DenseVectors {
      */
     @HotPath
     public void readAhead(int row, int count) {
+        readAhead(row, count, null);
+    }
+
+    /** Like the other overload, but first probes each range. For cached pages, that costs far less than a request. */
+    @HotPath
+    public void readAhead(int row, int count, @Nullable PageProbe probe) {
         int window = Math.max(1, Integer.highestOneBit(MappedArray.MAX_REQUEST_BYTES / vectors.width()));
         long from = (long) row - firstRow + (long) READ_AHEAD_WINDOWS * window;
         long to = Math.min(from + count, vectors.countAcquire());
         for (long slot = (Math.max(0, from) + window - 1) & -window; slot < to; slot += window) {
-            vectors.startReading(slot, Math.min(slot + window, vectors.countAcquire()));
+            long entries = Math.min(window, vectors.countAcquire() - slot);
+            if (probe == null
+                    || entries > vectors.contiguousEntries(slot)
+                    || !probe.isCached(vectors.address(slot), entries * vectors.width())) {
+                vectors.startReading(slot, slot + entries);
+            }
         }
     }
 

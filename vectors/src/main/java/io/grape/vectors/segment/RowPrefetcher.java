@@ -10,11 +10,16 @@ import io.grape.vectors.model.Row;
  * {@link #request}, and {@link #onRead} recognizes a scan and reads ahead of it. A scan in another order,
  * such as that of ids or shards, gets whole blocks of blobs once it returns to them.
  *
- * <p>While the data is in memory, a batch costs one system call. Not thread-safe; the caller must hold a pin.
+ * <p>While the data is in memory, a batch costs at most one system call. Not thread-safe; the caller must hold a pin.
  */
 public final class RowPrefetcher {
     /** The data counts as cached again after this many successive probes have found their page. */
     private static final int PROBES_AFTER_MISS = 128;
+
+    /** After this many successive probes have found their page, only one in {@link #RARE_PROBE_INTERVAL} is made. */
+    private static final int PROBES_BEFORE_SAMPLING = 1024;
+
+    private static final int RARE_PROBE_INTERVAL = 16;
 
     /** A scan reads rows in ascending order, and skips at most this many at a time. */
     private static final int MAX_SCAN_STEP_ROWS = 32;
@@ -38,6 +43,7 @@ public final class RowPrefetcher {
     private final MappedArray blobs;
     private final PageProbe probe = new PageProbe();
     private int remainingProbes;
+    private long probesSinceMiss;
 
     private long scatteredReads;
     private int lastRow;
@@ -208,7 +214,9 @@ public final class RowPrefetcher {
     /** Returns whether an address is on disk, and remembers the outcome. */
     @HotPath
     private boolean probe(long address) {
-        boolean isOnDisk = probe.isOnDisk(address);
+        boolean isSkipped = probesSinceMiss > PROBES_BEFORE_SAMPLING && probesSinceMiss % RARE_PROBE_INTERVAL != 0;
+        boolean isOnDisk = !isSkipped && probe.isOnDisk(address);
+        probesSinceMiss = isOnDisk ? 0 : probesSinceMiss + 1;
         remainingProbes = isOnDisk ? PROBES_AFTER_MISS : Math.max(0, remainingProbes - 1);
         return isOnDisk;
     }

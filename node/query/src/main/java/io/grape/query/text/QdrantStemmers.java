@@ -16,10 +16,37 @@ final class QdrantStemmers {
     /** The vowels of Finnish, and the consonants that occur in its suffixes. */
     private static final String FINNISH_LETTERS = "aeiouyäödhjklmnpst";
 
+    /** Longer words are rare, and would let a client fill the heap. */
+    private static final int MAX_CACHED_CHARS = 24;
+
+    /** Recent stems, by the hash of their word. Threads race on the slots, which is harmless because entries are immutable. */
+    private static final @Nullable Stem[] CACHE = new Stem[1 << 14];
+
+    private record Stem(String language, String word, String stem) {}
+
     private QdrantStemmers() {}
 
     /** Returns a stemmer that is not thread-safe. It changes nothing if Qdrant has none for the language. */
     static UnaryOperator<String> of(@Nullable String language) {
+        if (language == null) {
+            return UnaryOperator.identity();
+        }
+        UnaryOperator<String> stemmer = uncached(language);
+        return word -> {
+            int slot = word.hashCode() & (CACHE.length - 1);
+            Stem known = CACHE[slot];
+            if (known != null && known.word().equals(word) && known.language().equals(language)) {
+                return known.stem();
+            }
+            String stem = stemmer.apply(word);
+            if (word.length() <= MAX_CACHED_CHARS) {
+                CACHE[slot] = new Stem(language, word, stem);
+            }
+            return stem;
+        };
+    }
+
+    private static UnaryOperator<String> uncached(String language) {
         return switch (language) {
             case "danish", "english", "french", "german", "italian", "romanian", "russian", "swedish" -> {
                 var stemmer = new opennlp.tools.stemmer.snowball.SnowballStemmer(
@@ -30,7 +57,7 @@ final class QdrantStemmers {
                 lucene(language);
             case "tamil", "turkish" -> lucene(language);
             case "finnish" -> finnish(lucene(language));
-            case null, default -> UnaryOperator.identity();
+            default -> UnaryOperator.identity();
         };
     }
 

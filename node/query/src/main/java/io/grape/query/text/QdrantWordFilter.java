@@ -51,11 +51,20 @@ final class QdrantWordFilter extends FilteringTokenFilter {
     @Override
     protected boolean accept() {
         String word = toLowerCase(foldsToAscii ? foldToAscii() : term.toString());
-        if (dropsStopwords && (custom.contains(word) || listed.stream().anyMatch(words -> words.contains(word)))) {
+        if (dropsStopwords && isStopword(word)) {
             return false;
         }
         term.setEmpty().append(word.length() > TextAnalyzer.MAX_STEMMED_LENGTH ? word : stemmer.apply(word));
         return true;
+    }
+
+    private boolean isStopword(String word) {
+        for (Set<String> words : listed) {
+            if (words.contains(word)) {
+                return true;
+            }
+        }
+        return custom.contains(word);
     }
 
     /** Qdrant's table is Lucene's, without three of its mistakes. */
