@@ -41,6 +41,7 @@ final class ChecksummedDirectory extends FilterDirectory {
     private static final int DATA_BYTES = 512;
     private static final int BLOCK_BYTES = DATA_BYTES + Integer.BYTES;
 
+    private static final long VINT_CONTINUATION_BITS = 0x80_80_80_80_80L;
     private static final int BLOCK_SHIFT = Integer.numberOfTrailingZeros(DATA_BYTES);
     private static final ValueLayout.OfShort SHORT =
             ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -347,6 +348,22 @@ final class ChecksummedDirectory extends FilterDirectory {
         @Override
         public long readLong() throws IOException {
             return readLong(advance(Long.BYTES));
+        }
+
+        /** Decodes without a check for each byte. Short posting lists consist of these values. */
+        @Override
+        public int readVInt() throws IOException {
+            if (restOfBlock(pointer) < Long.BYTES || pointer > length - Long.BYTES) {
+                return super.readVInt();
+            }
+            long bytes = memory.get(LONG, locate(pointer, Long.BYTES));
+            int count = Long.numberOfTrailingZeros(~bytes & VINT_CONTINUATION_BITS) / Byte.SIZE + 1;
+            int value = 0;
+            for (int i = 0; i < count; i++) {
+                value |= ((int) (bytes >>> (i * Byte.SIZE)) & Byte.MAX_VALUE) << (i * (Byte.SIZE - 1));
+            }
+            pointer += count;
+            return value;
         }
 
         @Override

@@ -58,6 +58,25 @@ class ChecksummedDirectoryTest {
     }
 
     @Test
+    void variableLengthIntegersAreReadAtEveryAlignment() throws IOException {
+        Random random = new Random(2);
+        int[] values = random.ints(5_000)
+                .map(value -> value >>> random.nextInt(Integer.SIZE))
+                .toArray();
+        try (IndexOutput output = directory.createOutput("vints", IOContext.DEFAULT)) {
+            for (int value : values) {
+                output.writeVInt(value);
+            }
+        }
+        try (IndexInput input = directory.openInput("vints", IOContext.DEFAULT)) {
+            for (int value : values) {
+                assertThat(input.readVInt()).isEqualTo(value);
+            }
+            assertThatThrownBy(input::readVInt).isInstanceOf(EOFException.class);
+        }
+    }
+
+    @Test
     void everyKindOfReadRejectsADamagedBlock() throws IOException {
         damageSecondBlock();
         RandomAccessInput random = file.randomAccessSlice(0, data.length);
