@@ -69,7 +69,8 @@ public record RoleCpu(Map<String, Double> seconds) implements Serializable {
     }
 
     static String roleOf(String threadName) {
-        String role = threadName.replaceAll("^grape-(\\d+-)?|[-#]\\d+|-$", "");
+        // A bar, as in the threads of Qdrant, would end the cell of a table.
+        String role = threadName.replaceAll("^grape-(\\d+-)?|[-#]\\d+|-$|\\|.*", "");
         // A node's gateway has a client thread of its own.
         return role.equals(CLIENT) ? "gateway client" : role;
     }

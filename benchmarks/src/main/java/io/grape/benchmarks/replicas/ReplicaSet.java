@@ -47,8 +47,8 @@ final class ReplicaSet {
     private final LatentVectors vectors = new LatentVectors(DIMENSION);
     private final AtomicLong nextId = new AtomicLong();
 
-    /** The longest time between two acknowledged writes, which is a lower bound unless writes resumed. */
-    record Gap(double ms, boolean hasResumed) {}
+    /** The longest time between two acknowledged writes, which is a lower bound unless writes resumed, and the first error. */
+    record Gap(double ms, boolean hasResumed, String error) {}
 
     /** Creates the collection. Qdrant's strong mode orders writes through one replica, and writes and reads a majority. */
     ReplicaSet(List<ApiServer> nodes, boolean isStrong) {
@@ -143,6 +143,7 @@ final class ReplicaSet {
         ProcessHandle.of(nodes.get(victim).pids().getFirst()).orElseThrow().destroyForcibly();
         long gapNs = 0;
         int written = 0;
+        String error = "";
         while (written < RECOVERED_WRITES && System.nanoTime() - endNs < 0) {
             // A timeout of zero would mean none.
             Duration remaining =
@@ -153,10 +154,11 @@ final class ReplicaSet {
                 lastNs = System.nanoTime();
                 written++;
             } catch (UncheckedIOException unavailable) {
+                error = error.isEmpty() ? unavailable.getMessage() : error;
                 BenchCluster.pause(RETRY_SECONDS);
             }
         }
         long openGapNs = System.nanoTime() - lastNs;
-        return new Gap(Math.max(gapNs, openGapNs) / 1e6, openGapNs < gapNs);
+        return new Gap(Math.max(gapNs, openGapNs) / 1e6, openGapNs < gapNs, error);
     }
 }

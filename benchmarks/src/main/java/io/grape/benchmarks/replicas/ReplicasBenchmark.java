@@ -156,12 +156,11 @@ public final class ReplicasBenchmark extends ClusterBenchmark {
                     nodes,
                     Comparator.comparing(node ->
                             node.call("GET", "/cluster").required("peer_id").bigIntegerValue()));
-            report.metadata("Qdrant", qdrant.describe(highest));
-            measure(
-                    isStrong ? "Qdrant, strong" : "Qdrant, default",
-                    new ReplicaSet(nodes, isStrong),
-                    () -> nodes.indexOf(highest),
-                    report);
+            String name = isStrong ? "Qdrant, strong" : "Qdrant, default";
+            // Writes wait for consensus to mark the replica as dead, which then needs an election first.
+            String role = highest.call("GET", "/cluster").at("/raft_info/role").asString("unknown");
+            report.metadata("Qdrant", qdrant.describe(highest)).metadata(name + ": Raft role of the killed peer", role);
+            measure(name, new ReplicaSet(nodes, isStrong), () -> nodes.indexOf(highest), report);
         } finally {
             CloseHelper.closeAll(peers);
         }
@@ -179,7 +178,8 @@ public final class ReplicasBenchmark extends ClusterBenchmark {
         ReplicaSet.Gap gap = replicas.kill(leader.getAsInt(), failoverSeconds);
         row.lower("gap ms", 0, gap.ms());
         if (!gap.hasResumed()) {
-            report.metadata(name + ": gap", "writes had not resumed " + failoverSeconds + " s after the kill");
+            report.metadata(
+                    name + ": gap", "writes had not resumed " + failoverSeconds + " s after the kill; " + gap.error());
         }
     }
 }
