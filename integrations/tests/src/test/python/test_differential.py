@@ -3,28 +3,37 @@
 The reference is Qdrant Edge, or the server at QDRANT_URL. GRAPE_SEEDS, such as 100:600, selects the seeds.
 """
 
+import functools
 import json
 import math
 import os
 import re
 from pathlib import Path
 
+import httpx
 import pytest
 
 from differential.engines import EdgeEngine, Rejected, RestEngine
 from differential.generator import ALL, Generator
 
 SEEDS = range(*map(int, os.environ.get("GRAPE_SEEDS", "0:25").split(":")))
+QDRANT_URL = os.environ.get("QDRANT_URL")
 EVERYTHING = {"limit": ALL, "with_payload": True, "with_vector": True}
+
+
+@functools.cache
+def is_reference_recent() -> bool:
+    """Returns whether the reference is later than release 1.19."""
+    return not QDRANT_URL or [int(part) for part in httpx.get(QDRANT_URL).json()["version"].split(".")[:2]] > [1, 19]
 
 
 class Comparison:
     """One seed. A comment that says Differences and names a row of the reference marks each allowance, here and in the generator."""
 
     def __init__(self, seed: int, grape, name: str):
-        self.generator = Generator(seed)
+        self.generator = Generator(seed, is_reference_recent())
         self.grape = grape
-        self.qdrant = RestEngine(os.environ["QDRANT_URL"], f"{name}-reference") if "QDRANT_URL" in os.environ else EdgeEngine()
+        self.qdrant = RestEngine(QDRANT_URL, f"{name}-reference") if QDRANT_URL else EdgeEngine()
 
     def run(self):
         for engine in (self.grape, self.qdrant):
@@ -87,6 +96,9 @@ def comparable(kind: str, body: dict, result):
     if kind == "facet":
         return {json.dumps(hit["value"]): hit["count"] for hit in result if hit["count"]}
     is_ordered = "order_by" in body.get("query", {})
+    if is_ordered and QDRANT_URL:  # Differences: "Repeated points in `order_by`"
+        ids = [point["id"] for point in result]
+        result = [point for i, point in enumerate(result) if point["id"] not in ids[:i]]
     rank = "id" if kind == "scroll" else "order_value" if is_ordered else "score"
     ranks = [point[rank] for point in result]
     if kind == "query" and body["limit"] < ALL:
@@ -127,6 +139,9 @@ def test_grape_answers_like_qdrant(nodes, name, seed):
     [('"gt"', '"gte"'), ('"phrase"', '"text"'), ('"insert_only"', '"upsert"'), ('"max"', '"min"'), (', "nested": "parts"', "")],
 )
 def test_an_injected_defect_is_found(nodes, name, correct, defective):
+    if correct in ('"max"', ', "nested": "parts"') and not is_reference_recent():
+        pytest.skip("the reference lacks the feature")
+
     class Defective(RestEngine):
         def send(self, method, path, body=None):
             return super().send(method, path, json.loads(json.dumps(body).replace(correct, defective)))

@@ -22,8 +22,10 @@ FIELDS = {
 
 
 class Generator:
-    def __init__(self, seed: int):
+    def __init__(self, seed: int, is_recent: bool = True):
+        """`is_recent` permits what Qdrant added or changed after release 1.19."""
         self.random = random.Random(seed)
+        self.is_recent = is_recent
         distances = ["Cosine", "Dot", "Euclid", "Manhattan"]
         self.schema = {
             "vectors": {
@@ -37,6 +39,9 @@ class Generator:
     def pick(self, choices):
         return self.random.choice(list(choices))
 
+    def recent(self, *choices) -> list:
+        return list(choices) if self.is_recent else []
+
     def chance(self, probability: float) -> bool:
         return self.random.random() < probability
 
@@ -46,9 +51,10 @@ class Generator:
     def index(self, field: str, kind: str) -> dict:
         index = {"type": kind}
         if kind == "text":
-            tokenizer = self.pick(["word", "whitespace", "prefix", "code"])
-            index |= {"tokenizer": tokenizer, "lowercase": self.chance(0.7), "phrase_matching": True, "scoring": True}
-        return index | {"nested": "parts"} if field.startswith("parts") and self.chance(0.5) else index
+            tokenizer = self.pick(["word", "whitespace", "prefix", *self.recent("code")])
+            index |= {"tokenizer": tokenizer, "lowercase": self.chance(0.7), "phrase_matching": True}
+            index |= {"scoring": True} if self.is_recent else {}
+        return index | {"nested": "parts"} if self.is_recent and field.startswith("parts") and self.chance(0.5) else index
 
     # Data
 
@@ -77,7 +83,10 @@ class Generator:
                 return self.scalar(kind)
             return self.pick([None, None, "other", 7, True, {"k": 1}])
 
-        return element() if self.chance(0.7) else self.some(0, 3, element)
+        if self.chance(0.7):
+            return element()
+        # In 1.19, a null within an array does not make a field null.
+        return [each for each in self.some(0, 3, element) if self.is_recent or each is not None]
 
     def members(self, *names: str) -> dict:
         return {name: self.value(FIELDS[name]) for name in names if self.chance(0.75)}
@@ -133,6 +142,9 @@ class Generator:
                 return {"key": key, self.pick(["is_empty", "is_null"]): self.chance(0.7)}
             case 6:
                 return {"key": key, "values_count": {self.pick(["gt", "gte", "lt", "lte"]): self.random.randint(0, 2)}}
+        # In 1.19, a text condition without an index matches substrings.
+        if fields[key] == "text" and not self.is_recent and (key if is_outermost else f"parts[].{key}") not in self.indexes:
+            return self.condition(depth, fields)
         test = self.test(fields[key])
         # Differences: "Indexes within `nested`", and Differences: "Tests of arrays of objects"
         while not is_outermost and test.get("match", {}).keys() & {"except", "text"}:
@@ -145,7 +157,7 @@ class Generator:
         listed = {self.pick(["any", "except"]): [operand, self.scalar(kind)]}
         match kind:
             case "keyword":
-                return {"match": self.pick([{"value": operand}, listed, {"substring": operand[1:]}, {"prefix": operand[:2]}])}
+                return {"match": self.pick([{"value": operand}, listed, *self.recent({"substring": operand[1:]}), {"prefix": operand[:2]}])}
             case "integer":
                 return self.pick([{"match": {"value": operand}}, {"match": listed}, {"range": bounds}])
             case "bool":
@@ -154,7 +166,7 @@ class Generator:
                 box = {"top_left": operand, "bottom_right": {"lat": -25, "lon": 25}}
                 return self.pick([{"geo_radius": {"center": operand, "radius": 1_500_000}}, {"geo_bounding_box": box}])
             case "text":
-                return {"match": {self.pick(["text", "text_any", "phrase", "substring"]): self.words(1, 2)}}
+                return {"match": {self.pick(["text", "text_any", "phrase", *self.recent("substring")]): self.words(1, 2)}}
         return {"range": bounds}
 
     # Requests
@@ -200,7 +212,7 @@ class Generator:
 
     def ranking(self) -> dict:
         match self.random.randrange(8):
-            case 0 if self.indexed("text"):
+            case 0 if self.is_recent and self.indexed("text"):
                 return {"query": {"text": self.words(1, 3)}, "using": self.pick(self.indexed("text"))}
             case 1 if self.indexed("integer", "float", "datetime"):
                 key = self.pick(self.indexed("integer", "float", "datetime"))
@@ -239,5 +251,5 @@ class Generator:
         if depth == 2 or self.chance(0.2):
             return self.pick(["$score[0]", "$score[1]", "absent", 0.5, {"must": [self.condition(2, FIELDS)]}])
         operands = self.some(1, 3, lambda: self.term(depth + 1))
-        combined = {self.pick(["sum", "mult", "max", "min"]): operands}
-        return self.pick([combined, combined, {"neg": combined}, {"acosh": {"sum": [1.5, {"abs": combined}]}}])
+        combined = {self.pick(["sum", "mult", *self.recent("max", "min")]): operands}
+        return self.pick([combined, combined, {"neg": combined}, *self.recent({"acosh": {"sum": [1.5, {"abs": combined}]}})])
