@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
         description = "Creates the JVM class cache now, instead of at the first start of a node.",
         footer = {"%nExamples:", "  grape aot-cache"})
 final class AotCacheCommand implements Callable<Integer> {
-    private static final int ROUNDS = 4;
+    private static final int ROUNDS = 2;
 
     @Override
     public Integer call() throws InterruptedException {

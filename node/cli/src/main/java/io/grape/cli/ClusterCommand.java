@@ -39,7 +39,7 @@ import picocli.CommandLine.ParameterException;
 final class ClusterCommand extends BaseCommand implements Runnable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
     private static final Duration GREEN_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration READY_TIMEOUT = Duration.ofSeconds(45);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     /** The {@code --directory} option shared by the subcommands. */
@@ -104,9 +104,6 @@ final class ClusterCommand extends BaseCommand implements Runnable {
             cluster.startAll();
             awaitLeader(cluster);
             cluster.awaitGateways(START_TIMEOUT);
-            // A lasting problem is left for the status to explain.
-            long deadlineNs = System.nanoTime() + READY_TIMEOUT.toNanos();
-            Await.until("the warm-up", START_TIMEOUT, () -> cluster.isReady() || System.nanoTime() - deadlineNs > 0);
             ClusterRecord.of(cluster).write(directory);
             cluster.leaveRunning();
             PrintWriter out = out();
@@ -122,8 +119,21 @@ final class ClusterCommand extends BaseCommand implements Runnable {
             }
             out.println("grape status --endpoints " + String.join(",", cluster.endpoints()));
             out.flush();
+            awaitWarmUp(cluster);
         }
         return ExitCode.OK;
+    }
+
+    private void awaitWarmUp(LocalCluster cluster) {
+        if (!"0".equals(System.getenv("GRAPE_WARM_UP_MAX_S"))) {
+            err().println(
+                            "The nodes answer requests already, and are faster once they have warmed up. Waiting for that;"
+                                    + " GRAPE_WARM_UP_MAX_S=0 skips it.");
+            err().flush();
+        }
+        // A lasting problem is left for the status to explain.
+        long deadlineNs = System.nanoTime() + READY_TIMEOUT.toNanos();
+        Await.until("the warm-up", START_TIMEOUT, () -> cluster.isReady() || System.nanoTime() - deadlineNs > 0);
     }
 
     private static String alreadyRunningMessage(ClusterRecord cluster, Path directory) {

@@ -27,7 +27,8 @@ final class NodeRunner {
             Duration limit = Duration.ofSeconds(config.operation().warmUpSeconds());
             if (gateway.isPresent() && limit.isPositive()) {
                 gateway.get().connectEarly(new String(ServerKey.credentials(System.getenv()), StandardCharsets.UTF_8));
-                new WarmUp(WarmUp.ROUNDS, limit, WarmUp.Shape.of(config, gateway.get())).run();
+                var shape = WarmUp.Shape.of(config, gateway.get());
+                new WarmUp(shape.rounds(), limit, shape).run();
             }
             // Frees the buffers of the warm-up and promotes the objects of startup. Otherwise the first young
             // collections would copy them, and pause a node that is by then serving requests.

@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
  * drivers', are in a private directory. An instance runs once.
  */
 final class WarmUp {
-    static final int ROUNDS = 40;
 
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final long REQUIRED_SPACE_MIB = 256;
@@ -63,6 +62,11 @@ final class WarmUp {
             boolean hasPeerTls =
                     !isReplicated || hasHttpTls || config.operation().security().tlsCa() != null;
             return new Shape(isReplicated, hasHttpTls, hasPeerTls, config.syncPolicy());
+        }
+
+        /** Returns the number of rounds of a full warm-up. Those of a cluster are longer, and total 5,000 writes. */
+        int rounds() {
+            return isReplicated ? 20 : 40;
         }
     }
 

@@ -10,30 +10,32 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.qdrant.client.grpc.Points;
 import io.qdrant.client.grpc.PointsGrpc;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.URI;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
-import javax.net.ssl.HttpsURLConnection;
+import java.util.stream.IntStream;
+import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
+import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
 /** Sends typical writes and searches to the gateways of a cluster over REST and gRPC. It creates a collection, and does not delete it. */
@@ -42,10 +44,12 @@ public final class Exercise {
     private static final int POINTS_PER_ROUND = 64;
     private static final int REPEATS_PER_ROUND = 4;
 
-    /** The single writes that each gateway sends per round and node. A batch runs the commit path only once. */
-    private static final int WRITES_PER_ROUND = 16;
+    /** The single writes per round in a replicated cluster. A batch runs the commit path only once. */
+    private static final int REPLICATED_WRITES_PER_ROUND = 256;
 
+    private static final int LOCAL_WRITES_PER_ROUND = 16;
     private static final int TIMEOUT_MS = 30_000;
+    private static final String CONTENT_LENGTH = "Content-Length: ";
 
     private static final List<String> REST_OPTIONS = List.of(
             "'with_payload': false",
@@ -56,14 +60,20 @@ public final class Exercise {
             List.of("with_payload {enable: true}", "filter {must {field {key: 'tag' match {keyword: 't1'}}}}");
 
     private final SplittableRandom random = new SplittableRandom(1);
-    private final String url;
+    private final Socket socket;
+    private final DataInputStream replies;
     private final String key;
-    private final @Nullable SSLSocketFactory tls;
+    private final List<String> upserts;
 
-    private Exercise(String url, String key, @Nullable SSLSocketFactory tls) {
-        this.url = url;
+    private Exercise(Socket socket, String key) throws IOException {
+        this.socket = socket;
         this.key = key;
-        this.tls = tls;
+        socket.setSoTimeout(TIMEOUT_MS);
+        socket.setTcpNoDelay(true);
+        replies = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+        upserts = IntStream.range(0, POINTS_PER_ROUND)
+                .mapToObj(id -> "{'points': [" + point(id) + "]}")
+                .toList();
     }
 
     /**
@@ -76,35 +86,33 @@ public final class Exercise {
      */
     public static void run(List<Gateway> gateways, String key, @Nullable Path ca, IntPredicate continues)
             throws IOException, GeneralSecurityException {
-        SSLSocketFactory tls = ca == null ? null : trusting(ca);
-        List<Exercise> exercises = gateways.stream()
-                .map(gateway -> new Exercise(gateway.httpUrl() + "/collections/exercise", key, tls))
-                .toList();
+        SocketFactory sockets = ca == null ? SocketFactory.getDefault() : trusting(ca);
+        InetAddress host = InetAddress.getAllByName("127.0.0.1")[0];
+        List<Exercise> exercises = new ArrayList<>();
         ChannelCredentials credentials = ca == null
                 ? InsecureChannelCredentials.create()
                 : TlsChannelCredentials.newBuilder().trustManager(ca.toFile()).build();
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("api-key", Metadata.ASCII_STRING_MARSHALLER), key);
         ManagedChannel channel = NettyChannelBuilder.forAddress(
-                        new InetSocketAddress(
-                                InetAddress.getAllByName("127.0.0.1")[0],
-                                gateways.getFirst().grpcPort()),
-                        credentials)
+                        new InetSocketAddress(host, gateways.getFirst().grpcPort()), credentials)
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .directExecutor()
                 .build();
         try {
+            for (Gateway gateway : gateways) {
+                exercises.add(new Exercise(sockets.createSocket(host, gateway.httpPort()), key));
+            }
             for (int round = 0; continues.test(round); round++) {
                 Exercise exercise = exercises.get(round % exercises.size());
                 exercise.restRound(round);
-                for (Exercise writer : exercises) {
-                    writer.writeOneAtATime(WRITES_PER_ROUND * exercises.size());
-                }
+                exercise.writeOneAtATime(gateways.size() > 1 ? REPLICATED_WRITES_PER_ROUND : LOCAL_WRITES_PER_ROUND);
                 exercise.grpcRound(
                         PointsGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS));
             }
         } finally {
             channel.shutdownNow();
+            exercises.forEach(exercise -> CloseHelper.quietClose(exercise.socket));
         }
     }
 
@@ -133,8 +141,8 @@ public final class Exercise {
     private void writeOneAtATime(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             int id = random.nextInt(POINTS_PER_ROUND);
-            send("PUT", "/points?wait=true", "{'points': [" + point(id) + "]}");
-            if (i % 8 == 0) {
+            send("PUT", "/points?wait=true", upserts.get(id));
+            if (i % 16 == 0) {
                 send("POST", "/points/payload?wait=true", "{'payload': {'seen': " + i + "}, 'points': [" + id + "]}");
                 send("POST", "/points", "{'ids': [" + id + "], 'with_vector': true}");
             }
@@ -165,23 +173,31 @@ public final class Exercise {
         return Arrays.toString(random.doubles(DIMENSION, -1, 1).toArray());
     }
 
-    /** Sends JSON that is written with single quotes. */
+    /** Sends JSON that is written with single quotes. An HTTP library would compete with the node's code for the compiler. */
     private void send(String method, String path, String json) throws IOException {
-        var connection = (HttpURLConnection) URI.create(url + path).toURL().openConnection(Proxy.NO_PROXY);
-        if (connection instanceof HttpsURLConnection secure) {
-            secure.setSSLSocketFactory(tls);
+        String request = method + " /collections/exercise" + path + " HTTP/1.1\r\nHost: localhost\r\napi-key: " + key
+                + "\r\nContent-Type: application/json\r\nContent-Length: " + json.length() + "\r\n\r\n"
+                + json.replace('\'', '"');
+        socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+        String status = readLine();
+        int length = 0;
+        for (String header = readLine(); !header.isEmpty(); header = readLine()) {
+            if (header.startsWith(CONTENT_LENGTH)) {
+                length = Integer.parseInt(header.substring(CONTENT_LENGTH.length()));
+            }
         }
-        connection.setRequestMethod(method);
-        connection.setRequestProperty("Content-Type", "application/json");
-        connection.setRequestProperty("api-key", key);
-        connection.setReadTimeout(TIMEOUT_MS);
-        if (!json.isEmpty()) {
-            connection.setDoOutput(true);
-            connection.getOutputStream().write(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+        byte[] body = replies.readNBytes(length);
+        if (!status.startsWith("HTTP/1.1 200") || length == 0) {
+            throw new IOException(method + " " + path + ": " + status + " " + new String(body, StandardCharsets.UTF_8));
         }
-        try (InputStream reply = connection.getInputStream()) {
-            reply.transferTo(OutputStream.nullOutputStream());
+    }
+
+    private String readLine() throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (byte next = replies.readByte(); next != '\n'; next = replies.readByte()) {
+            line.append((char) next);
         }
+        return line.toString().strip();
     }
 
     private static SSLSocketFactory trusting(Path ca) throws IOException, GeneralSecurityException {

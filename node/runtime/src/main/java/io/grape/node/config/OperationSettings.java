@@ -36,7 +36,7 @@ public record OperationSettings(
                         + "0 disables the warm-up")
         int warmUpSeconds) {
     /** The default of {@code warm-up.max-s}. */
-    public static final int DEFAULT_WARM_UP_SECONDS = 20;
+    public static final int DEFAULT_WARM_UP_SECONDS = 45;
 
     /** Uses the threads of an embedded node and the default scrub rate. */
     public OperationSettings(HttpSettings http, SecuritySettings security, BalanceSettings balance) {
