@@ -10,7 +10,7 @@ x-node: &node
   healthcheck:
     test: ["CMD", "curl", "-fsS", "--cacert", "/run/secrets/ca.pem", "https://localhost:6333/readyz"]
     interval: 10s
-    start_period: 60s
+    start_period: 120s
 x-settings: &settings
   GRAPE_DATA_DIRECTORY: /var/lib/grape/data
   # A node refuses to open its UDP port to other containers without both TLS and API keys.

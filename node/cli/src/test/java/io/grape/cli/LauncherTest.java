@@ -95,10 +95,12 @@ class LauncherTest {
 
     @Test
     void nodeHeapAndCollectorFollowTheMachineUnlessOverridden() throws Exception {
-        assertThat(serve(2, "")).contains("MaxRAMPercentage", "UseSerialGC").doesNotContain("-Xmx");
+        assertThat(serve(2, ""))
+                .contains("MaxRAMPercentage", "UseSerialGC", "FreqInlineSize")
+                .doesNotContain("-Xmx");
         assertThat(serve(16, "-Dkey=*"))
                 .contains("MaxRAMPercentage", "MaxGCPauseMillis", "<-Dkey=*>")
-                .doesNotContain("UseSerialGC", "-Xmn");
+                .doesNotContain("UseSerialGC", "-Xmn", "FreqInlineSize");
         assertThat(serve(2, "-Xmx100m"))
                 .contains("<-Xmx100m>", "UseSerialGC")
                 .doesNotContain("-Xms", "MaxRAMPercentage");

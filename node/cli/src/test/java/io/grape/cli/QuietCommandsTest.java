@@ -88,6 +88,7 @@ class QuietCommandsTest {
         environment.keySet().retainAll(List.of("PATH"));
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.put("GRAPE_CLASSPATH", System.getProperty("java.class.path"));
+        environment.put("GRAPE_WARM_UP_MAX_S", "0");
         environment.put("GRAPE_WORK_DIR", directory.toString());
         environment.put("GRAPE_AOT_CACHE", directory.resolve("cache").toString());
         Process process = builder.start();

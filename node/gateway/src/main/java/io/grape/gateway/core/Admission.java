@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Bounds the number of executing requests and their estimated heap use. Every request takes at least an equal share
- * of the memory, so one fair semaphore enforces both limits. During overload, reads that have waited are shed, which
- * also keeps the wait of writes short. Thread-safe.
+ * of the memory, so one fair semaphore enforces both limits. Reads queue before that, where they leave some places to
+ * writes, and are shed during overload. Thread-safe.
  */
 public final class Admission {
     /** Leaves space for a search with a few thousand dimensions. */
@@ -18,12 +18,16 @@ public final class Admission {
     /** Lower than in the query pool, because the connection limit keeps a queue of cheap reads from getting slower. */
     private static final long MAX_STANDING_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** Reads leave one place in this many to other requests. */
+    private static final int RESERVED_PLACE_INTERVAL = 16;
+
     private final LoadShedder shedder = new LoadShedder(MAX_STANDING_DELAY_NS);
     private final AtomicInteger waitingReads = new AtomicInteger();
     private final LongSupplier nanoClock;
     private final Runnable onShed;
     private final Semaphore freeKib;
     private final Semaphore freeWriteKib;
+    private final Semaphore freeReadPlaces;
     private final int totalWriteKib;
     private final int totalKib;
     private final int minKib;
@@ -38,6 +42,7 @@ public final class Admission {
         freeKib = new Semaphore(totalKib, true);
         totalWriteKib = Math.max(minKib, totalKib / 2);
         freeWriteKib = new Semaphore(totalWriteKib, true);
+        freeReadPlaces = new Semaphore(limits.maxRequests() - limits.maxRequests() / RESERVED_PLACE_INTERVAL, true);
         timeoutNs = limits.clientTimeout().toNanos();
     }
 
@@ -60,7 +65,7 @@ public final class Admission {
         Permit permit;
         waitingReads.incrementAndGet();
         try {
-            permit = admit(heapBytes);
+            permit = admitWithin(freeReadPlaces, 1, heapBytes);
         } finally {
             waitingReads.decrementAndGet();
         }
@@ -78,15 +83,19 @@ public final class Admission {
      * the limits, and the others queue where they do not hold up reads. A single larger write may exceed that share.
      */
     public Permit admitWrite(long heapBytes) {
+        return admitWithin(freeWriteKib, Math.clamp(heapBytes >> 10, minKib, totalWriteKib), heapBytes);
+    }
+
+    /** Admits a request once it has its part of the quota for its kind. */
+    private Permit admitWithin(Semaphore quota, int part, long heapBytes) {
         checkFits(heapBytes);
-        int writeKib = Math.clamp(heapBytes >> 10, minKib, totalWriteKib);
-        acquire(freeWriteKib, writeKib);
+        acquire(quota, part);
         try {
             Permit permit = admit(heapBytes);
-            permit.heldWriteKib = writeKib;
+            permit.releaseQuota = () -> quota.release(part);
             return permit;
         } catch (ApiException ex) {
-            freeWriteKib.release(writeKib);
+            quota.release(part);
             throw ex;
         }
     }
@@ -120,7 +129,7 @@ public final class Admission {
     public final class Permit implements AutoCloseable {
         private long usedBytes;
         private int heldKib;
-        private int heldWriteKib;
+        private Runnable releaseQuota = () -> {};
 
         private Permit(long usedBytes) {
             this.usedBytes = usedBytes;
@@ -162,8 +171,8 @@ public final class Admission {
         @Override
         public void close() {
             releaseMemory();
-            freeWriteKib.release(heldWriteKib);
-            heldWriteKib = 0;
+            releaseQuota.run();
+            releaseQuota = () -> {};
         }
     }
 }

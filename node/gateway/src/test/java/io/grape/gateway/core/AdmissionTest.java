@@ -56,6 +56,19 @@ class AdmissionTest {
     }
 
     @Test
+    void readsLeavePlacesToWrites() {
+        var large = new Admission(new GatewaySettings.Limits(1, 32, 1, 32 << 20, Duration.ZERO), () -> 0, () -> {});
+        List<Admission.Permit> reads =
+                Stream.generate(() -> large.admitRead(0)).limit(30).toList();
+
+        assertStatus(429, () -> large.admitRead(0));
+        large.admitWrite(0).close();
+
+        reads.getFirst().close();
+        large.admitRead(0).close();
+    }
+
+    @Test
     void resultsBeyondTheirEstimateTakeOnlyFreeMemory() {
         try (Admission.Permit reader = admission.admit(0);
                 Admission.Permit _ = admission.admit(0)) {
