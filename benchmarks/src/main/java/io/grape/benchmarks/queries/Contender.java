@@ -138,7 +138,7 @@ final class Contender {
     Requests prepare(RequestKind kind, Protocol protocol) {
         String params = params(efs.getOrDefault(kind, efs.get(RequestKind.NEAREST)));
         // The second protocol must not repeat the writes of the first.
-        int first = kind.isWrite() ? protocol.ordinal() * kind.distinctRequests() : 0;
+        int first = kind.isWrite() && protocol == Protocol.GRPC ? kind.distinctRequests() : 0;
         List<byte[]> bodies = IntStream.range(first, first + kind.distinctRequests())
                 .parallel()
                 .mapToObj(number -> workload.encode(kind, protocol, number, collection, params))

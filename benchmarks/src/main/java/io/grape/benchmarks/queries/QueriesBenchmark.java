@@ -72,7 +72,7 @@ public final class QueriesBenchmark extends ClusterBenchmark {
             names = "--kinds",
             paramLabel = "REGEX",
             description = "Measure the kinds of request whose name contains a match.")
-    private Pattern kindPattern = Pattern.compile(".");
+    private Pattern kindPattern = Pattern.compile(".*");
 
     @Option(names = "--protocols", split = ",", description = "Any of rest and grpc.")
     private List<Protocol> protocols = List.of(Protocol.values());

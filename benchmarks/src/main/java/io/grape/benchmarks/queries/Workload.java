@@ -128,7 +128,7 @@ final class Workload {
                                     case "words" -> quote(words(id).collect(Collectors.joining(" ")));
                                     case "word" ->
                                         quote(words(id)
-                                                .max(Comparator.comparing(String::length))
+                                                .max(Comparator.comparingInt(String::length))
                                                 .orElse("none"));
                                     default ->
                                         throw new IllegalArgumentException("unknown variable " + variable.group());
