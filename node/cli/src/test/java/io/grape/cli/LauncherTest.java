@@ -104,7 +104,7 @@ class LauncherTest {
         assertThat(serve(2, "-Xmx100m"))
                 .contains("<-Xmx100m>", "UseSerialGC")
                 .doesNotContain("-Xms", "MaxRAMPercentage");
-        assertThat(serve(2, "-Xms256m")).contains("ErgoHeapSizeLimit").doesNotContain("-Xms96m", "-Xmn");
+        assertThat(serve(2, "-Xms256m")).contains("ErgoHeapSizeLimit").doesNotContain("-Xms112m", "-Xmn");
         assertThat(serve(2, "-XX:ActiveProcessorCount=16")).doesNotContain("UseSerialGC");
         assertThat(serve(2, "-XX:+UseZGC"))
                 .contains("UseZGC", "MaxRAMPercentage")

@@ -5,6 +5,8 @@ import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,8 @@ public final class Backend implements AutoCloseable {
     private final RequestLog requests;
     private final SharedClient client;
     private final SnapshotJobs snapshotJobs = new SnapshotJobs();
+    private final ExecutorService grpcThreads = RequestExecutors.create(
+            Thread.ofPlatform().name(RequestExecutors.THREAD_NAME).daemon().factory());
     private @Nullable SnapshotDirectory snapshotDirectory;
 
     /** Creates a backend without connecting. */
@@ -61,6 +65,11 @@ public final class Backend implements AutoCloseable {
     /** Returns the observer of requests, which both protocols share. */
     public RequestLog requests() {
         return requests;
+    }
+
+    /** Returns the threads that execute gRPC calls. */
+    public Executor grpcThreads() {
+        return grpcThreads;
     }
 
     /** Returns whether requests need an API key. */
@@ -161,6 +170,7 @@ public final class Backend implements AutoCloseable {
 
     @Override
     public void close() {
+        grpcThreads.shutdown();
         snapshotJobs.close();
         client.close();
     }

@@ -11,9 +11,6 @@ public final class TimeLimit {
     /** Lets the client's own timeout come first, because its message gives the last rejection. */
     private static final long GRACE_MS = 200;
 
-    private final Thread caller = Thread.currentThread();
-    private boolean isFinished;
-
     private TimeLimit() {}
 
     /**
@@ -23,7 +20,7 @@ public final class TimeLimit {
      * @throws ApiException with 408 if it fails after the limit has passed
      */
     public static <T> T call(Duration limit, boolean mayWrite, Supplier<T> operation) {
-        TimeLimit watch = new TimeLimit();
+        Interrupter watch = new Interrupter();
         CompletableFuture<Boolean> expired = new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, limit.toMillis() + GRACE_MS, TimeUnit.MILLISECONDS);
         var _ = expired.thenRun(watch::interrupt);
@@ -38,19 +35,8 @@ public final class TimeLimit {
                                     + "; check the cluster's health, or raise the timeout")
                     : ex;
         } finally {
-            watch.finish();
+            watch.close();
             expired.complete(false);
         }
-    }
-
-    private synchronized void interrupt() {
-        if (!isFinished) {
-            caller.interrupt();
-        }
-    }
-
-    private synchronized void finish() {
-        isFinished = true;
-        Thread.interrupted();
     }
 }

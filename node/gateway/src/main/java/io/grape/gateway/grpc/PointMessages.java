@@ -182,7 +182,13 @@ final class PointMessages {
     private static Points.VectorOutput vector(Vector vector) {
         Points.VectorOutput.Builder output = Points.VectorOutput.newBuilder();
         switch (vector) {
-            case Vector.Dense dense -> output.setDense(dense(dense.values()));
+            case Vector.Dense(float[] values) -> {
+                // The deprecated field has the same number as that of a DenseVector, so both share these bytes.
+                Points.DenseVector dense = dense(values);
+                return output.setDense(dense)
+                        .setUnknownFields(dense.getUnknownFields())
+                        .build();
+            }
             case Vector.Sparse sparse -> {
                 Points.SparseVector.Builder message = output.getSparseBuilder()
                         .setUnknownFields(packedFloats(Points.SparseVector.VALUES_FIELD_NUMBER, sparse.values()));
@@ -213,11 +219,8 @@ final class PointMessages {
                     .setUnknownFields(packedFloats(Points.VectorOutput.DATA_FIELD_NUMBER, sparse.values()));
             return;
         }
-        float[][] rows =
-                vector instanceof Vector.Multi multi ? multi.rows() : new float[][] {((Vector.Dense) vector).values()};
-        output.setUnknownFields(packedFloats(Points.VectorOutput.DATA_FIELD_NUMBER, rows));
-        if (vector instanceof Vector.Multi) {
-            output.setVectorsCount(rows.length);
-        }
+        float[][] rows = ((Vector.Multi) vector).rows();
+        output.setUnknownFields(packedFloats(Points.VectorOutput.DATA_FIELD_NUMBER, rows))
+                .setVectorsCount(rows.length);
     }
 }

@@ -7,6 +7,7 @@ import io.grape.codecs.Role;
 import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.DecodedSize;
+import io.grape.gateway.core.Interrupter;
 import io.grape.gateway.core.Operations;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
@@ -26,16 +27,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Admits, parses, executes and answers one call. The callbacks run on the event loop and must not block. */
 final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
-    private static final ThreadFactory THREADS =
-            Thread.ofVirtual().name("grape-request").factory();
-
     /** A header, because Qdrant's messages have no field for it. */
     private static final Metadata.Key<String> ATOMIC = Metadata.Key.of("atomic", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -82,7 +79,7 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
     @Override
     public void onMessage(Supplier<byte[]> request) {
         hasRequest = true;
-        THREADS.newThread(Context.current().wrap(() -> serve(request))).start();
+        backend.grpcThreads().execute(Context.current().wrap(() -> serve(request)));
     }
 
     private void serve(Supplier<byte[]> request) {
@@ -158,13 +155,15 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
 
     /** Interrupting the client stops a read. Writes continue, so that a disconnect does not leave them half applied. */
     private void executeUntilCancelled(RpcCall execution) {
-        Thread thread = Thread.currentThread();
-        Context.CancellationListener interrupt = _ -> thread.interrupt();
-        Context.current().addListener(interrupt, Runnable::run);
-        try {
-            execution.run(rpc);
-        } finally {
-            Context.current().removeListener(interrupt);
+        // The listener may run after its removal, when this thread already serves another call.
+        try (Interrupter interrupter = new Interrupter()) {
+            Context.CancellationListener listener = _ -> interrupter.interrupt();
+            Context.current().addListener(listener, Runnable::run);
+            try {
+                execution.run(rpc);
+            } finally {
+                Context.current().removeListener(listener);
+            }
         }
     }
 

@@ -1,14 +1,12 @@
 package io.grape.gateway.http;
 
+import io.grape.gateway.core.RequestExecutors;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
 import org.agrona.CloseHelper;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
@@ -24,23 +22,10 @@ import org.jspecify.annotations.Nullable;
  * woken by the socket itself. Any further connections get a virtual thread per request. Thread-safe.
  */
 final class RequestThreads implements Executor, AutoCloseable {
-    private static final int THREADS_PER_PROCESSOR = 4;
-
     /** How long a thread waits for its connection's next request. */
     private static final long LINGER_MS = 20;
 
-    private static final long KEEP_ALIVE_SECONDS = 60;
-    private static final String NAME = "grape-request";
-
-    private final ThreadFactory virtualThreads = Thread.ofVirtual().name(NAME).factory();
-    private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
-            0,
-            THREADS_PER_PROCESSOR * Runtime.getRuntime().availableProcessors(),
-            KEEP_ALIVE_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            LingeringThread::new,
-            (task, _) -> virtualThreads.newThread(task).start());
+    private final ExecutorService pool = RequestExecutors.create(LingeringThread::new);
 
     @Override
     public void execute(Runnable task) {
@@ -82,7 +67,7 @@ final class RequestThreads implements Executor, AutoCloseable {
         private boolean wantsInput;
 
         LingeringThread(Runnable work) {
-            super(work, NAME);
+            super(work, RequestExecutors.THREAD_NAME);
             setDaemon(true);
         }
 

@@ -7,6 +7,7 @@ import io.grape.codecs.sbe.QueryDecoder;
 import io.grape.codecs.sbe.QueryReplyEncoder;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageCodec;
+import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StageResult;
 import io.grape.model.stage.StageResultCodec;
 import io.grape.query.index.PayloadSearcher;
@@ -26,6 +27,8 @@ import org.agrona.io.ExpandableDirectBufferOutputStream;
 
 /** Runs the stages of a {@code Query} on one read snapshot. */
 final class QueryHandler implements ReadHandler {
+    private static final int MIN_REPLY_BYTES = 1024;
+
     private final QueryContext context;
     private final ResponseSender replies;
     private final ResultReservation reservation;
@@ -106,7 +109,7 @@ final class QueryHandler implements ReadHandler {
                         .allMatch(result -> result instanceof StageResult.Points || result instanceof StageResult.Keys)
                 ? read.ownership().sealedShards()
                 : ReadableShards.NONE.sealed();
-        ExpandableArrayBuffer frame = new ExpandableArrayBuffer(1024);
+        ExpandableArrayBuffer frame = new ExpandableArrayBuffer(estimateBytes(results));
         QueryReplyEncoder reply = new QueryReplyEncoder()
                 .wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder())
                 .sessionId(request.sessionId())
@@ -125,5 +128,16 @@ final class QueryHandler implements ReadHandler {
         }
         replies.send(request.sessionId(), frame, length);
         return ErrorCode.OK;
+    }
+
+    /** Spares a large reply from being copied each time that its buffer grows. */
+    private int estimateBytes(List<StageResult> results) {
+        long bytes = MIN_REPLY_BYTES;
+        for (StageResult result : results) {
+            if (result instanceof StageResult.Points points) {
+                bytes += points.hits().stream().mapToLong(StageHit::sizeBytes).sum();
+            }
+        }
+        return (int) Math.min(bytes, context.maxReplyLength());
     }
 }
