@@ -472,6 +472,7 @@ public final class ClientCore implements AutoCloseable {
         if (isPollingThread()) {
             throw new IllegalStateException("a client cannot be closed by its own polling thread");
         }
+        localLink = null; // A closed client must not retain the node.
         if (idle instanceof WakeableIdleStrategy wakeable) {
             wakeable.disableDeepIdle();
         }
