@@ -14,19 +14,23 @@ import io.grape.model.Point;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.Hit;
+import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.StrictMode;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.OperationSettings;
 import io.grape.platform.testing.Wait;
+import io.grape.store.query.LocalWorkers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -232,6 +236,36 @@ class LocalReadsTest {
         nodes.stop(1);
         client.close();
         Wait.until("the reads to end", () -> threads.stream().noneMatch(Thread::isAlive));
+    }
+
+    @Test
+    void largeReplyIsLeftToTheSession() {
+        CollectionClient points = start(1, 1);
+        int payloadBytes = 128 << 10;
+        int count = LocalWorkers.MAX_REPLY_BYTES / payloadBytes + 1;
+        points.upsert(IntStream.range(0, count)
+                .mapToObj(id -> Point.of(id, vector(1), Map.of("text", "x".repeat(payloadBytes))))
+                .toList());
+
+        assertThat(points.query(QueryRequest.nearest(vector(1)).limit(count).withPayload(PayloadSelector.ALL))
+                        .hits())
+                .hasSize(count);
+
+        assertThat(metric(LOCAL)).isZero();
+    }
+
+    @Test
+    void rejectedReadCountsOnceAgainstARateLimit() {
+        CollectionClient points = start(1, 1);
+        points.setStrictMode(StrictMode.enabled(true).limit(StrictMode.Limit.READ_RATE_LIMIT, 2));
+        QueryRequest invalid = QueryRequest.nearest(vector(1)).using("missing");
+
+        for (int i = 0; i < 2; i++) {
+            assertThatThrownBy(() -> points.query(invalid))
+                    .isInstanceOfSatisfying(
+                            GrapeException.class,
+                            error -> assertThat(error.code()).isEqualTo(ErrorCode.UNKNOWN_VECTOR));
+        }
     }
 
     @Test

@@ -23,6 +23,7 @@ import io.grape.cluster.placement.PlacementRequestHandler;
 import io.grape.cluster.placement.ReplicaReconciler;
 import io.grape.cluster.placement.StorageIdentityCheck;
 import io.grape.cluster.rebalance.SettledStats;
+import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
@@ -138,6 +139,15 @@ public final class NodeAssembly {
             PeerComparisons comparisons,
             IntPredicate isUndecided) {}
 
+    private static final int RESULT_HEAP_DIVISOR = 16;
+
+    /**
+     * A reply to the node's own gateway exists on the heap about six times, so a small heap needs a lower limit than the
+     * protocol's. The minimum holds a full page of a scroll.
+     */
+    private static final int MAX_REPLY_BYTES =
+            Math.clamp(Runtime.getRuntime().maxMemory() / 12, 20 << 20, MessageLimits.MAX_REPLY_BYTES);
+
     private final LocalReplicas replicas;
     private final AssemblySettings settings;
     private final NanoClock clock;
@@ -148,6 +158,10 @@ public final class NodeAssembly {
     private final ClusterNodes nodes;
     private final QueryPool queries;
     private final ReadBarriers barriers;
+
+    /** Shared by all reads, so that their memory does not grow with the number of workers. */
+    private final MemoryBudget resultBudget =
+            new MemoryBudget(Math.max(MAX_REPLY_BYTES, Runtime.getRuntime().maxMemory() / RESULT_HEAP_DIVISOR));
 
     /**
      * Creates the components that need no {@link Ports}. The replicas must have been recovered.
@@ -340,11 +354,18 @@ public final class NodeAssembly {
         return new QueryWorker(queries, setup, context, newReplies());
     }
 
-    /** Creates the state of one worker's read handlers, which add the supplied problems to status replies. */
+    /** Creates the state of read handlers, which add the supplied problems to status replies. */
     public QueryContext newQueryContext(Supplier<List<Problem>> problems) {
-        var context = new QueryContext(
-                settings.identity(), groups, replicas.cluster(), settings.limits(), MessageLimits.MAX_REPLY_BYTES);
-        return context.withProblems(problems).withPurger(replicas.storage.purger());
+        return new QueryContext(
+                settings.identity(),
+                groups,
+                replicas.cluster(),
+                settings.limits(),
+                MAX_REPLY_BYTES,
+                resultBudget,
+                problems,
+                replicas.storage.purger(),
+                null);
     }
 
     /** Returns a thread-safe proposer to the metadata group, whichever node leads it. Commands can be lost. */

@@ -9,9 +9,11 @@ import io.grape.query.trace.RequestTrace;
 import io.grape.store.catalog.Collection;
 import io.grape.store.request.ResponseSender;
 import io.grape.store.storage.CollectionStore;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
@@ -39,6 +41,9 @@ public final class LocalWorkers implements AutoCloseable {
     /** The work after which a read lets a waiting one run. Most searches need less. */
     static final long TURN_BYTES = 4 << 20;
 
+    /** A larger reply is declined, because only a session accounts for its copies on the way to the caller. */
+    public static final int MAX_REPLY_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 256, 1 << 20, 16 << 20);
+
     private static final ThreadFactory HELPERS =
             Thread.ofVirtual().name("grape-query-helper").factory();
 
@@ -64,7 +69,7 @@ public final class LocalWorkers implements AutoCloseable {
      */
     public LocalWorkers(QueryPool pool, QueryContext context, int turnCount, ErrorHandler errors) {
         this.pool = pool;
-        this.context = context.withHelpers(this);
+        this.context = context.withHelpers(this).withMaxReplyLength(MAX_REPLY_BYTES);
         this.errors = errors;
         this.turnCount = turnCount;
         this.turns = new Semaphore(turnCount, true);
@@ -124,7 +129,7 @@ public final class LocalWorkers implements AutoCloseable {
     }
 
     /** Identifies the state of a collection that a read has pinned. */
-    record Snapshot(int groupId, Collection collection, long sequence) {}
+    record Snapshot(int groupId, Collection collection, long sequence, List<Column> columns) {}
 
     /** Returns whether a helper should give its turn up. */
     boolean hasWaitingReads() {
@@ -219,7 +224,7 @@ public final class LocalWorkers implements AutoCloseable {
                         .get(snapshot.groupId(), snapshot.collection())
                         .begin();
                 try {
-                    if (view.rewindTo(snapshot.sequence())) {
+                    if (view.columns().equals(snapshot.columns()) && view.rewindTo(snapshot.sequence())) {
                         task.accept(view, this);
                     }
                 } finally {
@@ -267,6 +272,11 @@ public final class LocalWorkers implements AutoCloseable {
 
         private static GrapeException stopped() {
             return new GrapeException(ErrorCode.BACK_PRESSURE, "the read was stopped; retry it");
+        }
+
+        @Override
+        public boolean isTentative() {
+            return true;
         }
 
         @Override

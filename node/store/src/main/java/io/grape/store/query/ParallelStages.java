@@ -65,7 +65,10 @@ final class ParallelStages {
                 recruit(
                         helpers,
                         new LocalWorkers.Snapshot(
-                                read.groupId(), read.collection(), read.view().sequence()));
+                                read.groupId(),
+                                read.collection(),
+                                read.view().sequence(),
+                                read.view().columns()));
             }
             try (Runner runner = runners.open(read.view(), meter, newGrowthListener())) {
                 for (int i = nextStage.getAndIncrement(); i < results.size(); i = nextStage.getAndIncrement()) {

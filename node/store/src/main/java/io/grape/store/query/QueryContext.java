@@ -52,16 +52,9 @@ public record QueryContext(
                 null);
     }
 
-    /** Returns a copy whose status replies carry the supplied problems. */
-    public QueryContext withProblems(Supplier<List<Problem>> source) {
-        return new QueryContext(
-                identity, groups, cluster, limits, maxReplyLength, resultBudget, source, purger, helpers);
-    }
-
-    /** Returns a copy for a node that has files. */
-    public QueryContext withPurger(Purger files) {
-        return new QueryContext(
-                identity, groups, cluster, limits, maxReplyLength, resultBudget, problems, files, helpers);
+    /** Returns a copy with another maximum reply size, in bytes. */
+    QueryContext withMaxReplyLength(int bytes) {
+        return new QueryContext(identity, groups, cluster, limits, bytes, resultBudget, problems, purger, helpers);
     }
 
     /** Returns a copy whose queries may use idle processors. */

@@ -63,6 +63,9 @@ final class StrictReads {
         if (request.isChecked() && request.nameHash() == RequestView.ANY_NAME) {
             throw unchecked();
         }
+        if (meter.isTentative() && limits.reads().isLimited()) {
+            throw new GrapeException(ErrorCode.BACK_PRESSURE, "a session must charge the read, so that it counts once");
+        }
         limits.reads().acquire(tokens, meter.trace().resumedNs());
     }
 
