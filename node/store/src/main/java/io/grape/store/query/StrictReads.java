@@ -64,9 +64,13 @@ final class StrictReads {
             throw unchecked();
         }
         if (meter.isTentative() && limits.reads().isLimited()) {
-            throw new GrapeException(ErrorCode.BACK_PRESSURE, "a session must charge the read, so that it counts once");
+            throw needsSession();
         }
         limits.reads().acquire(tokens, meter.trace().resumedNs());
+    }
+
+    private static GrapeException needsSession() {
+        return new GrapeException(ErrorCode.BACK_PRESSURE, "a session must charge the read, so that it counts once");
     }
 
     private static GrapeException unchecked() {
