@@ -12,7 +12,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
 
 /** {@code grape collection alter}: changes a collection's schema. */
 @Command(
@@ -24,15 +23,12 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  grape collection alter films --index year=integer --drop-index genre",
-            "  grape collection alter films --default-ef 256"
+            "  grape collection alter -c films --index year=integer --drop-index genre",
+            "  grape collection alter -c films --default-ef 256"
         })
-final class AlterCommand extends ClientCommand {
+final class AlterCommand extends PointsCommand {
     @Mixin
     private final SchemaOptions additions = new SchemaOptions();
-
-    @Parameters(index = "0", paramLabel = "NAME", description = "Collection name or alias")
-    private String name = "";
 
     @Option(names = "--drop-vector", paramLabel = "NAME", description = "Permanently remove a vector from every point")
     private List<String> droppedVectors = new ArrayList<>();

@@ -175,7 +175,7 @@ final class BackupCommand extends BaseCommand implements Runnable {
                     @Nullable
                     String id,
             @Option(
-                            names = "--collection",
+                            names = {"-c", "--collection"},
                             paramLabel = "NAME",
                             description = "Restore only the collection with this name or alias")
                     @Nullable

@@ -17,7 +17,6 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code grape collection changes}: prints a collection's change feed, read from the Raft log of each group. */
 @Command(
@@ -26,24 +25,24 @@ import picocli.CommandLine.Parameters;
         description = {
             "Prints a collection's change feed, one write per line.",
             "Writes are read from the Raft log and are ordered within each group. "
-                    + "Fails with COMPACTED if the starting index is no longer in the log."
+                    + "Fails with COMPACTED if the index given with --from is no longer in the log."
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  grape collection changes words --limit 10",
-            "  grape collection changes words --group 2 --from 5000 --follow --json"
+            "  grape collection changes -c words --limit 10",
+            "  grape collection changes -c words --group 2 --from 5000 --follow --json"
         })
-final class ChangesCommand extends ClientCommand {
+final class ChangesCommand extends PointsCommand {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
-
-    @Parameters(paramLabel = "NAME", description = "Collection name")
-    private String name = "";
 
     @Option(names = "--group", description = "Read only this Raft group. Default: all groups")
     private @Nullable Integer group;
 
-    @Option(names = "--from", paramLabel = "INDEX", description = "Log index to start from. Default: ${DEFAULT-VALUE}")
-    private long from = 1;
+    @Option(
+            names = "--from",
+            paramLabel = "INDEX",
+            description = "Log index to start from. Default: the oldest that is available")
+    private @Nullable Long from;
 
     @Option(
             names = "--limit",
@@ -67,7 +66,7 @@ final class ChangesCommand extends ClientCommand {
             }
             List<ChangeFeed> feeds = new ArrayList<>();
             for (int id : group == null ? client.groupIds() : List.of(group)) {
-                feeds.add(client.changes(new Position(id, from)));
+                feeds.add(client.changes(from == null ? oldestAvailable(client, id) : new Position(id, from)));
             }
             Duration pollTimeout = follow ? POLL_TIMEOUT : Duration.ZERO;
             long remaining = limit;
@@ -88,6 +87,25 @@ final class ChangesCommand extends ClientCommand {
         }
         out.flush();
         return ExitCode.OK;
+    }
+
+    /** Finds the start of a group's feed, which moves with checkpoints and restarts. */
+    private Position oldestAvailable(GrapeClient client, int groupId) {
+        Position start = new Position(groupId, 1);
+        while (true) {
+            try {
+                var _ = client.changes(start).poll(Duration.ZERO);
+                return start;
+            } catch (GrapeException failure) {
+                Long firstIndex = failure.details().expected();
+                if (failure.code() != ErrorCode.COMPACTED || firstIndex == null || firstIndex <= start.index()) {
+                    throw failure;
+                }
+                err().println("The feed of group " + groupId + " starts at index " + firstIndex
+                        + "; earlier changes have been compacted");
+                start = new Position(groupId, firstIndex);
+            }
+        }
     }
 
     private void print(PrintWriter out, Change change) {

@@ -31,9 +31,9 @@ import picocli.CommandLine.Parameters;
         description = "Creates, inspects, alters and drops collections.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  grape collection create words --dimension 100 --metric cosine",
+            "  grape collection create -c words --dimension 100 --metric cosine",
             "  grape collection list --json",
-            "  grape collection drop words --yes"
+            "  grape collection drop -c words --yes"
         })
 final class CollectionCommand extends BaseCommand implements Runnable {
     @Override
@@ -66,9 +66,14 @@ final class CollectionCommand extends BaseCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Shows a collection's schema, aliases, point count and indexing backlog.",
             footerHeading = "%nExamples:%n",
-            footer = "  grape collection describe words")
+            footer = "  grape collection describe -c words")
     int describe(
-            @Parameters(paramLabel = "NAME", description = "Collection name") String name,
+            @Option(
+                            names = {"-c", "--collection"},
+                            required = true,
+                            paramLabel = "NAME",
+                            description = "Collection name")
+                    String name,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
         return show(options, output, client -> client.fixedCollection(name).info());
@@ -78,9 +83,14 @@ final class CollectionCommand extends BaseCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Renames a collection.",
             footerHeading = "%nExamples:%n",
-            footer = "  grape collection rename words vocabulary")
+            footer = "  grape collection rename -c words vocabulary")
     int rename(
-            @Parameters(paramLabel = "NAME", description = "Current name") String name,
+            @Option(
+                            names = {"-c", "--collection"},
+                            required = true,
+                            paramLabel = "NAME",
+                            description = "Current name")
+                    String name,
             @Parameters(paramLabel = "NEW", description = "New name: 1 to 255 characters") String newName,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
@@ -91,9 +101,14 @@ final class CollectionCommand extends BaseCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Drops a collection. 'undrop' can bring it back, by default for 24 hours.",
             footerHeading = "%nExamples:%n",
-            footer = "  grape collection drop words --yes")
+            footer = "  grape collection drop -c words --yes")
     int drop(
-            @Parameters(paramLabel = "NAME", description = "Collection name") String name,
+            @Option(
+                            names = {"-c", "--collection"},
+                            required = true,
+                            paramLabel = "NAME",
+                            description = "Collection name")
+                    String name,
             @Option(names = "--yes", required = true, description = "Confirm the drop") boolean confirmed,
             @Option(names = "--permanent", description = "Delete the points at once, which cannot be undone")
                     boolean isPermanent,
@@ -117,9 +132,14 @@ final class CollectionCommand extends BaseCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Brings back the latest dropped collection of a name.",
             footerHeading = "%nExamples:%n",
-            footer = "  grape collection undrop words --as old-words")
+            footer = "  grape collection undrop -c words --as old-words")
     int undrop(
-            @Parameters(paramLabel = "NAME", description = "Name at the time of the drop") String name,
+            @Option(
+                            names = {"-c", "--collection"},
+                            required = true,
+                            paramLabel = "NAME",
+                            description = "Name at the time of the drop")
+                    String name,
             @Option(names = "--as", paramLabel = "NEW", description = "Use this name, without the former aliases")
                     @Nullable
                     String newName,

@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 /** {@code grape collection compact}: frees the disk space of deleted and overwritten points. */
@@ -19,11 +18,8 @@ import tools.jackson.databind.JsonNode;
             "Waits for every replica, and reports the size of its points and indexes before and after."
         },
         footerHeading = "%nExamples:%n",
-        footer = "  grape collection compact words")
-final class CompactCommand extends ClientCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Collection name or alias")
-    private String name = "";
-
+        footer = "  grape collection compact -c words")
+final class CompactCommand extends PointsCommand {
     @Option(names = "--rebuild", description = "Also build the vector indexes again, which takes much longer")
     private boolean rebuild;
 

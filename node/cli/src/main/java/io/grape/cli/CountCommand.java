@@ -7,7 +7,6 @@ import io.grape.model.json.Trees;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** {@code grape collection count}: counts points exactly. */
 @Command(
@@ -16,10 +15,10 @@ import picocli.CommandLine.Parameters;
         description = {"Counts the points in a collection, or those that match a filter."},
         footerHeading = "%nExamples:%n",
         footer = {
-            "  grape collection count words --consistency local",
-            "  grape collection count films --where \"year < 2000\""
+            "  grape collection count -c words --consistency local",
+            "  grape collection count -c films --where \"year < 2000\""
         })
-final class CountCommand extends ClientCommand {
+final class CountCommand extends PointsCommand {
     @Mixin
     private final ShardKeyOptions shardKeys = new ShardKeyOptions();
 
@@ -28,9 +27,6 @@ final class CountCommand extends ClientCommand {
 
     @Mixin
     private final ConsistencyOptions consistency = new ConsistencyOptions();
-
-    @Parameters(index = "0", paramLabel = "NAME", description = "Collection name or alias")
-    private String name = "";
 
     @Override
     public Integer call() {

@@ -12,7 +12,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
 
 /** {@code grape collection create}: creates a collection. */
 @Command(
@@ -21,15 +20,19 @@ import picocli.CommandLine.Parameters;
         description = {"Creates a collection. Succeeds if one with this schema already exists.", JsonArguments.HELP},
         footerHeading = "%nExamples:%n",
         footer = {
-            "  grape collection create words --dimension 100 --metric cosine",
-            "  grape collection create films --vector plot=384:cosine --vector words=bm25",
-            "  grape collection create films --schema schema.json --index year=integer"
+            "  grape collection create -c words --dimension 100 --metric cosine",
+            "  grape collection create -c films --vector plot=384:cosine --vector words=bm25",
+            "  grape collection create -c films --schema schema.json --index year=integer"
         })
 final class CreateCommand extends ClientCommand {
     @Mixin
     private final SchemaOptions additions = new SchemaOptions();
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "Collection name: 1 to 255 characters")
+    @Option(
+            names = {"-c", "--collection"},
+            required = true,
+            paramLabel = "NAME",
+            description = "Collection name: 1 to 255 characters")
     private String name = "";
 
     @Option(names = "--dimension", description = "Number of dimensions of the unnamed vector")

@@ -66,7 +66,6 @@ final class DemoCommand extends BaseCommand implements Callable<Integer> {
                 syncPolicy,
                 GrapeCli.class.getName(),
                 keep,
-                terminal.isPresent(),
                 promptInput);
         boolean passed = new Demo(settings, out()).run();
         return passed ? ExitCode.OK : ExitCode.CHECK_FAILED;

@@ -37,6 +37,7 @@ final class ExportCommand extends ClientCommand {
     @Option(
             names = {"-c", "--collection"},
             required = true,
+            paramLabel = "NAME",
             description = "Collection name or alias")
     private String collection = "";
 

@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = {"Counts points by the values of a payload field, most frequent first."},
         footerHeading = "%nExamples:%n",
-        footer = {"  grape collection facet films genre --where \"year < 2000\""})
-final class FacetCommand extends ClientCommand {
+        footer = {"  grape collection facet -c films genre --where \"year < 2000\""})
+final class FacetCommand extends PointsCommand {
     @Mixin
     private final ShardKeyOptions shardKeys = new ShardKeyOptions();
 
@@ -29,10 +29,7 @@ final class FacetCommand extends ClientCommand {
     @Mixin
     private final ConsistencyOptions consistency = new ConsistencyOptions();
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "Collection name or alias")
-    private String name = "";
-
-    @Parameters(index = "1", paramLabel = "PATH", description = "Field with a keyword, integer, uuid or bool index")
+    @Parameters(paramLabel = "PATH", description = "Field with a keyword, integer, uuid or bool index")
     private String path = "";
 
     @Option(

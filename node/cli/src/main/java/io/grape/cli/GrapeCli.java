@@ -58,7 +58,8 @@ import picocli.CommandLine.Spec;
             CertsCommand.class,
             DriverCommand.class,
             AotCacheCommand.class,
-            CompletionCommand.class
+            CompletionCommand.class,
+            HelpCommand.class
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -95,7 +96,7 @@ public final class GrapeCli implements Runnable {
             return serve(Path.of(args[2]), out, err);
         }
         CommandLine root = args.length == 0 ? allCommands() : commandsFor(args[0]);
-        addVersionProvider(root);
+        complete(root);
         return root.setOut(out)
                 .setErr(err)
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -104,9 +105,13 @@ public final class GrapeCli implements Runnable {
                 .execute(args);
     }
 
-    private static void addVersionProvider(CommandLine command) {
-        command.getCommandSpec().versionProvider(new VersionProvider());
-        command.getSubcommands().values().forEach(GrapeCli::addVersionProvider);
+    private static void complete(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec().versionProvider(new VersionProvider());
+        if (spec.qualifiedName().matches("grape (collection .*|purge)")
+                && spec.findOption(PositionalCollection.OPTION) != null) {
+            spec.preprocessor(new PositionalCollection());
+        }
+        command.getSubcommands().values().forEach(GrapeCli::complete);
     }
 
     /**
@@ -143,7 +148,9 @@ public final class GrapeCli implements Runnable {
     /** Returns a tree with only the named command if possible, because building all of them delays every start. */
     private static CommandLine commandsFor(String name) {
         for (Class<?> command : GrapeCli.class.getAnnotation(Command.class).subcommands()) {
-            if (command.getAnnotation(Command.class).name().equals(name) && command != CompletionCommand.class) {
+            if (command.getAnnotation(Command.class).name().equals(name)
+                    && command != CompletionCommand.class
+                    && command != HelpCommand.class) {
                 CommandLine root = new CommandLine(CommandSpec.create().name("grape")).addSubcommand(command);
                 HelpExamples.addTo(root);
                 return root;

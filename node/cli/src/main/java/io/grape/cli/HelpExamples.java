@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
  */
 final class HelpExamples {
     private static final Map<String, List<String>> BY_COMMAND = Map.ofEntries(
-            Map.entry("grape", List.of("grape serve", "grape status --help", "grape demo --nodes 3")),
+            Map.entry("grape", List.of("grape serve", "grape help status", "grape demo --nodes 3")),
             Map.entry(
                     "grape serve",
                     List.of(
@@ -54,7 +54,7 @@ final class HelpExamples {
                     "grape backup restore",
                     List.of(
                             "grape backup restore /backup/grape",
-                            "grape backup restore /backup/grape --collection films --as old-films")),
+                            "grape backup restore /backup/grape -c films --as old-films")),
             Map.entry(
                     "grape recover",
                     List.of(

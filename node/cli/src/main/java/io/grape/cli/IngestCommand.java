@@ -70,6 +70,7 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
 
     @Option(
             names = {"-c", "--collection"},
+            paramLabel = "NAME",
             description = "Destination collection; required unless --dry-run is given")
     private String collection = "";
 

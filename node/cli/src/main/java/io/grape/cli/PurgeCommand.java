@@ -5,7 +5,7 @@ import io.grape.client.admin.PurgeResult;
 import io.grape.model.json.Trees;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -18,12 +18,16 @@ import tools.jackson.databind.node.ObjectNode;
             "Also removes dropped collections of that name for good, and the change feed's history for all collections. Backups and collection snapshots are not changed."
         },
         footerHeading = "%nExamples:%n",
-        footer = "  grape purge words")
+        footer = "  grape purge -c words")
 final class PurgeCommand extends ClientCommand {
     private static final String NOTE = "Backups and collection snapshots are not changed, and may still hold the data."
             + " So may a node's memory and network buffers, until it restarts.";
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "Name of a live or dropped collection")
+    @Option(
+            names = {"-c", "--collection"},
+            required = true,
+            paramLabel = "NAME",
+            description = "Name of a live or dropped collection")
     private String name = "";
 
     @Override

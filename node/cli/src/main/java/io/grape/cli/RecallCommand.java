@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code grape collection recall}: compares approximate with exact search and recommends an ef. */
 @Command(
@@ -33,10 +32,10 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  grape collection recall words",
-            "  grape collection recall words -k 100 --target 0.99 --queries queries.jsonl"
+            "  grape collection recall -c words",
+            "  grape collection recall -c words -k 100 --target 0.99 --queries queries.jsonl"
         })
-final class RecallCommand extends ClientCommand {
+final class RecallCommand extends PointsCommand {
     private static final int PROGRESS_INTERVAL_POLLS = 10;
 
     @Mixin
@@ -44,9 +43,6 @@ final class RecallCommand extends ClientCommand {
 
     @Mixin
     private final FilterOptions filter = new FilterOptions();
-
-    @Parameters(index = "0", paramLabel = "NAME", description = "Collection name or alias")
-    private String name = "";
 
     @Option(names = "--using", paramLabel = "VECTOR", description = "Dense vector to search. Default: the unnamed one")
     private String using = Vector.DEFAULT_NAME;
@@ -145,7 +141,7 @@ final class RecallCommand extends ClientCommand {
 
     private String alterCommand(int ef) {
         return Stream.concat(
-                        Stream.of("grape", "collection", "alter", name, "--default-ef", Integer.toString(ef)),
+                        Stream.of("grape", "collection", "alter", "-c", name, "--default-ef", Integer.toString(ef)),
                         options.arguments().stream())
                 .map(word -> word.matches("[\\w.,:/-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" "));

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code grape collection scroll}: lists a collection's points, in ascending id order. */
 @Command(
@@ -21,10 +20,10 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  grape collection scroll films --where \"year < 2000\" --limit 20",
-            "  grape collection scroll words --vectors --json > words.jsonl"
+            "  grape collection scroll -c films --where \"year < 2000\" --limit 20",
+            "  grape collection scroll -c words --vectors --json > words.jsonl"
         })
-final class ScrollCommand extends ClientCommand {
+final class ScrollCommand extends PointsCommand {
     private static final int MAX_PAGE_SIZE = 100;
 
     @Mixin
@@ -38,9 +37,6 @@ final class ScrollCommand extends ClientCommand {
 
     @Mixin
     private final ConsistencyOptions consistency = new ConsistencyOptions();
-
-    @Parameters(index = "0", paramLabel = "NAME", description = "Collection name or alias")
-    private String name = "";
 
     @Option(
             names = "--limit",

@@ -195,7 +195,7 @@ final class SearchCommand extends PointsCommand {
             throw new ArgumentException(
                     "--text needs one sparse vector or text index with scoring, but collection '" + name + "' has "
                             + (sources.isEmpty()
-                                    ? "none; add one with 'grape collection alter NAME --vector words=bm25'"
+                                    ? "none; add one with 'grape collection alter -c NAME --vector words=bm25'"
                                     : sources + "; choose one with --using"));
         }
         return sources.getFirst();

@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 /** {@code grape collection shard-keys}: lists, creates or deletes shard keys. */
@@ -24,14 +23,11 @@ import tools.jackson.databind.JsonNode;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  grape collection shard-keys notes",
-            "  grape collection shard-keys notes --create acme --create 7",
-            "  grape collection shard-keys notes --delete acme --yes"
+            "  grape collection shard-keys -c notes",
+            "  grape collection shard-keys -c notes --create acme --create 7",
+            "  grape collection shard-keys -c notes --delete acme --yes"
         })
-final class ShardKeysCommand extends ClientCommand {
-    @Parameters(paramLabel = "NAME", description = "Collection name or alias")
-    private String name = "";
-
+final class ShardKeysCommand extends PointsCommand {
     @Option(
             names = "--create",
             paramLabel = "KEY",

@@ -57,14 +57,14 @@ class CommandsSystemTest {
         String endpoint = find(output, "status --endpoints (\\S+)");
         assertThat(exitCode).as("%s%n%s", output, err).isEqualTo(ExitCode.OK);
         assertThat(output)
-                .contains("2,500 points acknowledged")
+                .contains("2,500 points of 100 dimensions acknowledged")
                 .contains("50 exact top-10 searches match a float64 brute-force reference")
                 .contains("Nearest to 'king' where length >= 6", "{\"text\":\"prince\",\"length\":6}")
                 .contains("Killed the leader, node 1")
                 .contains("No acknowledged writes were lost.")
-                .contains("sync policy           force")
+                .contains("sync policy: force")
                 .containsPattern("console at http://\\S+:\\d+/dashboard")
-                .contains("p99", "200 sequential searches");
+                .doesNotContainPattern("\\d ms|\\d( points)?/s\\b");
 
         assertThat(run("status", "--endpoints", endpoint)).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).containsPattern("1\\s+leader").contains(Long.toString(processId));

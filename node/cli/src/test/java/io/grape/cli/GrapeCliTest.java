@@ -51,6 +51,22 @@ class GrapeCliTest {
         assertThat(err.toString()).containsAnyOf("--no-such-option", "Usage: grape " + command);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", " search", " collection", " collection create", " backup restore", " help"})
+    void helpCommandPrintsTheSameAsTheOption(String command) {
+        assertThat(run((command + " --help").strip().split(" "))).isEqualTo(ExitCode.OK);
+        String help = out.toString();
+
+        assertThat(run(("help" + command).split(" "))).isEqualTo(ExitCode.OK);
+        assertThat(out).hasToString(help + help);
+    }
+
+    @Test
+    void helpForAnUnknownCommandListsTheKnownOnes() {
+        assertThat(run("help", "backup", "make")).isEqualTo(ExitCode.USAGE);
+        assertThat(err.toString()).contains("'grape backup' has no subcommand 'make'", "restore");
+    }
+
     @Test
     void serveFastPathReportsSameErrorAsParsedPath() throws IOException {
         Path file = Files.writeString(directory.resolve("grape.yaml"), "nodes: {}\n");

@@ -7,7 +7,6 @@ import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.admin.NodeStatus;
 import io.grape.client.collection.CollectionInfo;
-import io.grape.client.collection.Consistency;
 import io.grape.model.query.Hit;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
@@ -24,14 +23,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.HdrHistogram.Histogram;
 
 /**
- * Runs the demo: starts a cluster, loads vectors, searches, kills the leader, verifies acknowledged writes and prints
- * the results.
+ * Runs the demo: starts a cluster, loads vectors, searches, kills the leader and verifies acknowledged writes.
+ * It prints no timings, because its nodes skip the warm-up and may run without the optimizing compiler.
  *
  * <p>Each check prints its outcome, and {@link #run} returns whether all passed. Single-use and not thread-safe.
  */
@@ -43,7 +40,6 @@ public final class Demo {
     private static final int K = 10;
     private static final int CHECKED_SEARCHES = 50;
     private static final long CHECK_SEED = 42;
-    private static final int TIMED_SEARCHES = 200;
     private static final int WRITES_PER_SECOND = 2000;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
@@ -55,7 +51,7 @@ public final class Demo {
     /** @param writer receives the demo's output */
     public Demo(DemoSettings settings, PrintWriter writer) {
         this.settings = settings;
-        this.out = new DemoOutput(writer, settings.terminal());
+        this.out = new DemoOutput(writer);
     }
 
     /**
@@ -97,11 +93,10 @@ public final class Demo {
 
     private void start(LocalCluster cluster, WordVectors words) throws IOException {
         out.step(1, "Start " + settings.nodes() + (settings.nodes() == 1 ? " node" : " nodes"));
-        long startNs = System.nanoTime();
         cluster.startAll();
         try (GrapeClient client = ClusterMonitor.connect(cluster, TIMEOUT, REQUEST_TIMEOUT)) {
             ClusterMonitor monitor = new ClusterMonitor(cluster, client);
-            printStartup(cluster, monitor, startNs);
+            printStartup(cluster, monitor);
             runSteps(cluster, monitor, client, words);
         }
         if (settings.keepRunning()) {
@@ -120,7 +115,7 @@ public final class Demo {
         }
     }
 
-    private void printStartup(LocalCluster cluster, ClusterMonitor monitor, long startNs) {
+    private void printStartup(LocalCluster cluster, ClusterMonitor monitor) {
         for (int nodeId = 1; nodeId <= cluster.size(); nodeId++) {
             out.line(
                     "node %d  %-15s  pid %d  data %s",
@@ -128,8 +123,8 @@ public final class Demo {
         }
         NodeStatus leader = monitor.awaitLeader(TIMEOUT);
         out.line(
-                "Node %d was elected leader (term %d) %,d ms after startup",
-                leader.nodeId(), leader.term(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
+                "Node %d was elected leader (term %d); sync policy: %s",
+                leader.nodeId(), leader.term(), leader.syncPolicy());
     }
 
     private void runSteps(LocalCluster cluster, ClusterMonitor monitor, GrapeClient client, WordVectors words)
@@ -137,39 +132,25 @@ public final class Demo {
         out.step(2, "Load word vectors");
         CollectionInfo collection = client.createCollection(WORDS_COLLECTION, words.dimension(), Metric.COSINE)
                 .info();
-        WordLoader.Result ingest = new WordLoader(client, words).load(collection, out.progress());
-        out.line(
-                "%,d points acknowledged, %,.0f points/s",
-                ingest.acknowledged().cardinality(), ingest.pointsPerSecond());
+        BitSet loaded = new WordLoader(client, words).load(collection);
+        out.line("%,d points of %d dimensions acknowledged", loaded.cardinality(), words.dimension());
 
         out.step(3, "Search");
         search(client, collection, words);
-        SearchTimer timing = new SearchTimer(client, collection, words);
-        Histogram linearizable = timing.measure(TIMED_SEARCHES, K, Consistency.LINEARIZABLE);
-        Histogram local = timing.measure(TIMED_SEARCHES, K, Consistency.LOCAL);
 
         out.step(4, "Kill the leader under write load");
         CollectionInfo failover = client.createCollection(FAILOVER_COLLECTION, words.dimension(), Metric.COSINE)
                 .info();
-        FailoverStep.Result failoverResult;
+        BitSet written;
         try (WriteStream stream = new WriteStream(client, failover, words, WRITES_PER_SECOND)) {
-            failoverResult = new FailoverStep(cluster, monitor, out).run(stream, failover);
+            written = new FailoverStep(cluster, monitor, out).run(stream, failover);
         }
 
         out.step(5, "Verify every acknowledged write on every node");
-        verifyWrites(cluster, client, words, collection, ingest.acknowledged());
-        verifyWrites(cluster, client, words, failover, failoverResult.acknowledged());
+        verifyWrites(cluster, client, words, collection, loaded);
+        verifyWrites(cluster, client, words, failover, written);
         if (passed) {
             out.line("No acknowledged writes were lost.");
-        }
-
-        out.step(6, "Results");
-        String syncPolicy = monitor.awaitLeader(TIMEOUT).syncPolicy();
-        new DemoReport(cluster.size(), syncPolicy, ingest, words.dimension(), linearizable, local, failoverResult)
-                .print(out);
-        out.line("These timings include JVM warm-up and background indexing, so they are not a benchmark.");
-        if (disablesOptimizingCompiler()) {
-            out.line("To start faster on few processors, the nodes ran without the optimizing compiler and SIMD.");
         }
     }
 
@@ -262,9 +243,7 @@ public final class Demo {
         out.line("");
         out.line("The cluster is still running. Open the console at %s/dashboard or try:", cluster.httpUrl(1));
         out.line("  ./grape status --endpoints %s", endpoints);
-        out.line(
-                "  ./grape search --endpoints %s --collection %s --id 42 --where 'length > 5'",
-                endpoints, WORDS_COLLECTION);
+        out.line("  ./grape search --endpoints %s -c %s --id 42 --where 'length > 5'", endpoints, WORDS_COLLECTION);
         StringBuilder pids = new StringBuilder();
         for (int nodeId = 1; nodeId <= cluster.size(); nodeId++) {
             pids.append(' ').append(cluster.pid(nodeId));

@@ -1,17 +1,14 @@
 package io.grape.cli.demo;
 
-import io.grape.cli.progress.ProgressLine;
 import java.io.PrintWriter;
 import java.util.Locale;
 
 /** Formats the demo's output as numbered steps with indented lines. Not thread-safe. */
 final class DemoOutput {
     private final PrintWriter writer;
-    private final boolean terminal;
 
-    DemoOutput(PrintWriter writer, boolean terminal) {
+    DemoOutput(PrintWriter writer) {
         this.writer = writer;
-        this.terminal = terminal;
     }
 
     void step(int number, String title) {
@@ -22,9 +19,5 @@ final class DemoOutput {
     void line(String format, Object... arguments) {
         writer.printf(Locale.ROOT, "   " + format + "%n", arguments);
         writer.flush();
-    }
-
-    ProgressLine progress() {
-        return new ProgressLine(writer, terminal, System.nanoTime());
     }
 }

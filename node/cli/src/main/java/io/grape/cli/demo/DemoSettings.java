@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param syncPolicy force, async or none
  * @param mainClass main class of the node processes
  * @param keepRunning whether to leave the cluster running
- * @param terminal whether output goes to a terminal, which allows progress bars to redraw
  * @param promptInput input for the interactive prompt, or null to skip it
  */
 public record DemoSettings(
@@ -24,5 +23,4 @@ public record DemoSettings(
         String syncPolicy,
         String mainClass,
         boolean keepRunning,
-        boolean terminal,
         @Nullable BufferedReader promptInput) {}

@@ -7,14 +7,13 @@ import io.grape.client.collection.CollectionInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Demo step that kills the leader under write load, waits for a new leader and restarts the killed node. Not
  * thread-safe.
  */
 final class FailoverStep {
-    /** Writes to wait for before and after the kill, so that the gap is measured between periods of steady load. */
+    /** Writes to wait for before and after the kill. */
     private static final int STEADY_WRITES = 500;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -23,30 +22,19 @@ final class FailoverStep {
     private final ClusterMonitor monitor;
     private final DemoOutput out;
 
-    /**
-     * Result of the failover step.
-     *
-     * @param acknowledged ids acknowledged before, during and after the failover
-     * @param unknown number of writes with an unknown outcome
-     * @param gapNs longest interval between consecutive acknowledgements after the kill
-     */
-    record Result(BitSet acknowledged, long unknown, long gapNs) {}
-
     FailoverStep(LocalCluster cluster, ClusterMonitor monitor, DemoOutput out) {
         this.cluster = cluster;
         this.monitor = monitor;
         this.out = out;
     }
 
-    /** Runs the step. {@code stream} must write to {@code collection} and must not have been started. */
-    Result run(WriteStream stream, CollectionInfo collection) throws IOException {
+    /** Returns the acknowledged ids. {@code stream} must write to {@code collection} and must not have been started. */
+    BitSet run(WriteStream stream, CollectionInfo collection) throws IOException {
         stream.start();
         awaitWrites(stream, STEADY_WRITES);
         NodeStatus oldLeader = monitor.awaitLeader(TIMEOUT);
-        stream.resetLongestGap();
         long writesBeforeKill = stream.acknowledgedCount();
         cluster.kill(oldLeader.nodeId());
-        long killedNs = System.nanoTime();
         out.line(
                 "Killed the leader, node %d (pid %d), with SIGKILL after %,d acknowledged writes to '%s'",
                 oldLeader.nodeId(), oldLeader.processId(), writesBeforeKill, collection.name());
@@ -57,10 +45,7 @@ final class FailoverStep {
         }
         NodeStatus newLeader = monitor.awaitLeader(TIMEOUT);
         awaitWrites(stream, stream.acknowledgedCount() + STEADY_WRITES);
-        long gapNs = stream.longestGapNs();
-        out.line(
-                "Node %d is the new leader (term %d); longest gap between acknowledged writes: %d ms",
-                newLeader.nodeId(), newLeader.term(), TimeUnit.NANOSECONDS.toMillis(gapNs));
+        out.line("Node %d is the new leader (term %d), and writes continue", newLeader.nodeId(), newLeader.term());
 
         if (!cluster.isRunning(oldLeader.nodeId())) {
             cluster.start(oldLeader.nodeId());
@@ -70,9 +55,11 @@ final class FailoverStep {
         BitSet acknowledged = stream.stop();
         int groups = monitor.awaitConvergence(TIMEOUT);
         out.line(
-                "Node %d caught up %,d ms after the kill; " + "applied indexes and state hashes match in all %d groups",
-                oldLeader.nodeId(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNs), groups);
-        return new Result(acknowledged, stream.unknownCount(), gapNs);
+                "Node %d caught up; applied indexes and state hashes match in all %d groups",
+                oldLeader.nodeId(), groups);
+        out.line(
+                "%,d writes acknowledged, %,d with unknown outcome", acknowledged.cardinality(), stream.unknownCount());
+        return acknowledged;
     }
 
     private void awaitWrites(WriteStream stream, long count) {

@@ -1,6 +1,5 @@
 package io.grape.cli.demo;
 
-import io.grape.cli.progress.ProgressLine;
 import io.grape.client.BatchIngestor;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;
@@ -21,19 +20,6 @@ public final class WordLoader {
     private final WordVectors words;
 
     /**
-     * Result of a load.
-     *
-     * @param acknowledged ids that the cluster acknowledged
-     * @param elapsedNs time from the first write to the last response
-     */
-    public record Result(BitSet acknowledged, long elapsedNs) {
-        /** Returns the throughput in acknowledged points per second. */
-        public double pointsPerSecond() {
-            return acknowledged.cardinality() * 1e9 / elapsedNs;
-        }
-    }
-
-    /**
      * @param client client used for writes; not closed by this class
      * @param words vectors to load
      */
@@ -43,28 +29,23 @@ public final class WordLoader {
     }
 
     /**
-     * Writes every word and waits for all responses.
+     * Writes every word, and returns the acknowledged ids.
      *
      * @throws GrapeException the first failure, if any batch failed
      */
-    Result load(CollectionInfo collection, ProgressLine progress) {
+    BitSet load(CollectionInfo collection) {
         AckTracker tracker = new AckTracker();
-        long startNs = System.nanoTime();
         try (BatchIngestor ingestor = new BatchIngestor(client, collection, BATCH_POINTS, BATCHES_IN_FLIGHT, tracker)) {
             for (int id = 0; id < words.count(); id++) {
                 ingestor.add(id, words.vector(id), words.payload(id));
-                long loaded = ingestor.acknowledged();
-                progress.onProgress((double) loaded / words.count(), loaded, 0);
             }
             ingestor.flush();
-            progress.complete(ingestor.acknowledged());
         }
-        long elapsedNs = System.nanoTime() - startNs;
         GrapeException failure = tracker.failure.get();
         if (failure != null) {
             throw failure;
         }
-        return new Result(tracker.ids(), elapsedNs);
+        return tracker.ids();
     }
 
     /** Records acknowledgements. Updated by the client's polling thread and read by the loading thread. */

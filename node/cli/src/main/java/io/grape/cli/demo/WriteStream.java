@@ -57,16 +57,6 @@ public final class WriteStream implements AutoCloseable {
         return tracker.count();
     }
 
-    /** Resets {@link #longestGapNs} to zero. */
-    public void resetLongestGap() {
-        tracker.resetLongestGap();
-    }
-
-    /** Returns the longest interval between consecutive acknowledgements that ended after the last reset. */
-    public long longestGapNs() {
-        return tracker.longestGapNs();
-    }
-
     /** Stops writing, waits for in-flight writes and returns the acknowledged ids. */
     public BitSet stop() {
         stopped = true;
@@ -137,7 +127,7 @@ public final class WriteStream implements AutoCloseable {
         batch.clear().add(id, words.vector(word), words.payload(word));
         var _ = client.bulk().upsertAsync(collection, batch).whenComplete((result, failure) -> {
             if (failure == null) {
-                tracker.acknowledge(id, System.nanoTime());
+                tracker.acknowledge(id);
             } else {
                 tracker.fail();
             }
@@ -149,27 +139,13 @@ public final class WriteStream implements AutoCloseable {
     private static final class AckTracker {
         private final BitSet ids = new BitSet();
         private long unknown;
-        private long lastNs;
-        private long longestGapNs;
 
-        synchronized void acknowledge(int id, long nowNs) {
-            if (lastNs != 0) {
-                longestGapNs = Math.max(longestGapNs, nowNs - lastNs);
-            }
-            lastNs = nowNs;
+        synchronized void acknowledge(int id) {
             ids.set(id);
         }
 
         synchronized void fail() {
             unknown++;
-        }
-
-        synchronized void resetLongestGap() {
-            longestGapNs = 0;
-        }
-
-        synchronized long longestGapNs() {
-            return longestGapNs;
         }
 
         synchronized long count() {

@@ -59,14 +59,6 @@ public final class ProgressLine implements ProgressListener {
         print(formatLine(nowNs, fraction, points, rejected));
     }
 
-    /** Fills and terminates the progress line, if one is being redrawn. */
-    public void complete(long points) {
-        if (isLineOpen) {
-            print(formatLine(System.nanoTime(), 1, points, 0));
-        }
-        finish();
-    }
-
     private void print(String line) {
         if (isTerminal) {
             out.print("\r" + line + "\u001b[K");

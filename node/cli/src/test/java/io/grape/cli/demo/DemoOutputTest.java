@@ -20,8 +20,7 @@ class DemoOutputTest {
         List<String> searched = new ArrayList<>();
         BufferedReader input = new BufferedReader(new StringReader("king\nxyzzy\n city \n\nthe\n"));
 
-        new SearchPrompt(input, new DemoOutput(new PrintWriter(output), true))
-                .run(words, id -> searched.add(words.word(id)));
+        new SearchPrompt(input, new DemoOutput(new PrintWriter(output))).run(words, id -> searched.add(words.word(id)));
 
         assertThat(searched).containsExactly("king", "city");
         assertThat(output.toString()).contains("'xyzzy' is not in the 1,000-word vocabulary");
@@ -31,7 +30,7 @@ class DemoOutputTest {
     void promptStopsAtEndOfInput() throws IOException {
         WordVectors words = Repository.words(1000);
         List<Integer> searched = new ArrayList<>();
-        new SearchPrompt(new BufferedReader(new StringReader("the")), new DemoOutput(new PrintWriter(output), true))
+        new SearchPrompt(new BufferedReader(new StringReader("the")), new DemoOutput(new PrintWriter(output)))
                 .run(words, searched::add);
         assertThat(searched).containsExactly(0);
     }

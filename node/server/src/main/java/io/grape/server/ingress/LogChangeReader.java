@@ -1,5 +1,6 @@
 package io.grape.server.ingress;
 
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
@@ -137,6 +138,7 @@ public final class LogChangeReader implements ChangeReader {
         if (fromIndex <= applied && fromIndex < firstIndex) {
             return request.reject(
                     ErrorCode.COMPACTED,
+                    ErrorDetails.NONE.withValues(firstIndex, fromIndex),
                     "index " + fromIndex + " of group " + log.groupId() + " has been compacted, and the feed starts at "
                             + firstIndex + "; read the points again and resume from the position in that response");
         }
