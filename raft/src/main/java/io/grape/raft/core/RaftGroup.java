@@ -96,7 +96,7 @@ public final class RaftGroup {
             RaftRules rules) {
         state = new RaftState(config, log, snapshots, rules, recovered, nowNs, trace);
         dispatcher = new MessageDispatcher(state, nowNs);
-        state.resetElectionTimer(nowNs);
+        state.startElectionTimer(nowNs);
         trace.started(state.term, state.votedFor, state.commitIndex, log.lastIndex(), state.lastTerm());
     }
 

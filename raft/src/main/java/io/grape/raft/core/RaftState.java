@@ -218,8 +218,7 @@ final class RaftState {
     boolean mayCampaign() {
         int localNodeId = config.nodeId();
         // No other replica can lead, and without a leader clients would time out instead of learning of the failure.
-        boolean isOnlyVoter = hasSoleVoter() && membership().isVoter(localNodeId);
-        return (!hasResigned || isOnlyVoter)
+        return (!hasResigned || isOnlyVoter())
                 && incarnations.mayParticipate()
                 && rules.mayCampaign(membership().isVoter(localNodeId)
                         || history.at(commitIndex).isVoter(localNodeId));
@@ -261,7 +260,7 @@ final class RaftState {
      * earlier terms only once it has reached an entry of the leader's own (Raft paper, section 8).
      */
     private long repairTarget() {
-        if (hasSoleVoter() && membership().isVoter(config.nodeId())) {
+        if (isOnlyVoter()) {
             // There is no leader to ask. A node does not start if it has lost records of such a group.
             return log.repairThrough();
         }
@@ -269,8 +268,10 @@ final class RaftState {
         return isBounded ? Math.max(log.repairThrough(), leaderRepairIndex) : Long.MAX_VALUE;
     }
 
-    private boolean hasSoleVoter() {
-        return membership().incomingCount() == 1 && !membership().isJoint();
+    private boolean isOnlyVoter() {
+        return membership().incomingCount() == 1
+                && !membership().isJoint()
+                && membership().isVoter(config.nodeId());
     }
 
     /** Returns whether the leader lease is valid (Raft thesis, section 6.4.1). */
@@ -312,6 +313,14 @@ final class RaftState {
         long timeoutNs = config.timing().electionTimeoutNs();
         long delayNs = applyLag.isApplyOverdue() ? timeoutNs : 0;
         electionDeadlineNs = nowNs + timeoutNs + delayNs + Long.remainderUnsigned(nextRandom(), timeoutNs);
+    }
+
+    /** Starts the election timer of a new replica. The only voter has no leader to wait for, and campaigns at once. */
+    void startElectionTimer(long nowNs) {
+        resetElectionTimer(nowNs);
+        if (isOnlyVoter()) {
+            electionDeadlineNs = nowNs;
+        }
     }
 
     /** Schedules an immediate election, with a short delay if this replica has apply lag. */

@@ -139,9 +139,9 @@ class ElectionTest {
     }
 
     @Test
-    void singleVoterElectsItselfAndCommitsOnceDurable() {
+    void singleVoterElectsItselfAtOnceAndCommitsOnceDurable() {
         TestReplica replica = new TestReplica(1);
-        replica.tick(300 * MS);
+        replica.tick(0);
         assertThat(replica.group.role()).isEqualTo(Role.CANDIDATE);
         assertThat(replica.propose(10)).isEqualTo(RaftGroup.NOT_LEADER);
         replica.sync();
