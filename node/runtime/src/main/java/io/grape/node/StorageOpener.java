@@ -136,8 +136,11 @@ final class StorageOpener {
 
     private JournalConfig journalConfig(Path directory, PipelineLayout layout, int pipelineId) {
         boolean isMetadataOnly = pipelineId == 0 && layout.dataPipelines() > 0;
-        int segmentBytes =
-                (isMetadataOnly ? METADATA_SEGMENT_MIB : config.journal().segmentMib()) << 20;
+        int configuredMib =
+                isMetadataOnly ? METADATA_SEGMENT_MIB : config.journal().segmentMib();
+        // A shorter file is one whose preallocation was interrupted.
+        long storedBytes = JournalSet.storedSegmentBytes(directory);
+        int segmentBytes = storedBytes > MAX_BATCH_BYTES ? (int) storedBytes : configuredMib << 20;
         // Like any write, a new segment may use half of the reserve; see DiskSpaceMonitor.fits.
         long reservedBytes = (long) config.journal().minFreeMib() << 20;
         long minFreeBytes = Math.max(reservedBytes / 2, reservedBytes - segmentBytes);

@@ -9,6 +9,7 @@ import io.grape.platform.file.PlatformFiles;
 import io.grape.raft.core.identity.IncarnationTable;
 import io.grape.raft.journal.record.RecordDescriptor;
 import io.grape.raft.journal.segment.SegmentDescriptor;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,6 +123,20 @@ public final class JournalSet implements AutoCloseable {
             }
         }
         return directories;
+    }
+
+    /**
+     * Returns the segment size in bytes of the journal in a directory, or 0 if it has no complete segment. The size is that of
+     * the files, because their headers may be damaged. Modifies nothing.
+     */
+    public static long storedSegmentBytes(Path directory) {
+        File[] files = directory.toFile().listFiles((_, name) -> name.endsWith(SegmentDescriptor.FILE_SUFFIX));
+        return Stream.ofNullable(files)
+                .flatMap(Stream::of)
+                .mapToLong(File::length)
+                .filter(bytes -> Long.bitCount(bytes) == 1 && bytes <= JournalConfig.MAX_SEGMENT_BYTES)
+                .max()
+                .orElse(0);
     }
 
     /** Returns the directory of the journal that holds a group's log. Neither it nor the root need exist. */

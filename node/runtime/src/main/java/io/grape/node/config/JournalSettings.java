@@ -17,7 +17,7 @@ public record JournalSettings(
                 max = 1024,
                 rangeReason = "so that a segment holds the largest entry",
                 syntax = "MiB, a power of two",
-                description = "Size of each journal segment file, which is preallocated with zeros")
+                description = "Size of the segment files of a new journal, which are preallocated with zeros")
         int segmentMib,
 
         @Setting(
