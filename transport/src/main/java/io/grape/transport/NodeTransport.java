@@ -32,6 +32,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.ArrayUtil;
@@ -142,6 +143,10 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     private static NodeTransport listen(
             TransportConfig config, DriverHandle driver, NanoClock clock, @Nullable TlsContext tls) {
         String endpoint = config.endpoint();
+        if (!config.plainTextPeers()) {
+            IntStream.of(StreamId.RAFT, StreamId.BULK, StreamId.CONTROL)
+                    .forEach(streamId -> driver.ports().admission().refuse(streamId, Refusal.TLS_REQUIRED));
+        }
         int peerTerm = config.peerTermLength();
         StreamListener raft =
                 listen(driver, new StreamSpec(endpoint, StreamId.RAFT, peerTerm, tls), peerTerm / 8, clock);

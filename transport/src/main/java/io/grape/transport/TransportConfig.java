@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param clientTermLength maximum term length of a client's streams in bytes; a power of two
  * @param maxMessageLength maximum length of an unfragmented request in bytes
  * @param ipcIngress whether to accept IPC clients that share the media driver
+ * @param plainTextPeers whether other nodes may open streams without TLS; they never may if {@code tls} is set
  * @param faults faults to inject on the Raft stream
  */
 public record TransportConfig(
@@ -36,6 +37,7 @@ public record TransportConfig(
         int clientTermLength,
         int maxMessageLength,
         boolean ipcIngress,
+        boolean plainTextPeers,
         LinkFaults faults) {
     /** Allows messages of 512 KiB, enough for a 256 KiB append and its headers. */
     public static final int DEFAULT_PEER_TERM_LENGTH = 4 * 1024 * 1024;
@@ -94,6 +96,7 @@ public record TransportConfig(
                 DEFAULT_CLIENT_TERM_LENGTH,
                 DEFAULT_MAX_MESSAGE_LENGTH,
                 false,
+                true,
                 LinkFaults.NONE);
     }
 
@@ -128,6 +131,7 @@ public record TransportConfig(
                 clientTermLength,
                 maxMessageLength,
                 ipcIngress,
+                plainTextPeers,
                 faults);
     }
 
@@ -143,13 +147,24 @@ public record TransportConfig(
                 clientTermLength,
                 maxMessageLength,
                 ipcIngress,
+                plainTextPeers,
                 faults);
     }
 
     /** Returns a copy with the given term lengths and maximum request length. */
     public TransportConfig withLengths(int peerTerm, int clientTerm, int maxMessage) {
         return new TransportConfig(
-                nodeId, endpoint, tls, peers, driver, peerTerm, clientTerm, maxMessage, ipcIngress, faults);
+                nodeId,
+                endpoint,
+                tls,
+                peers,
+                driver,
+                peerTerm,
+                clientTerm,
+                maxMessage,
+                ipcIngress,
+                plainTextPeers,
+                faults);
     }
 
     /** Returns a copy with IPC ingress enabled or disabled. */
@@ -164,6 +179,7 @@ public record TransportConfig(
                 clientTermLength,
                 maxMessageLength,
                 value,
+                plainTextPeers,
                 faults);
     }
 
@@ -179,6 +195,23 @@ public record TransportConfig(
                 clientTermLength,
                 maxMessageLength,
                 ipcIngress,
+                plainTextPeers,
                 value);
+    }
+
+    /** Returns a copy that accepts or refuses the plain-text streams of other nodes. */
+    public TransportConfig withPlainTextPeers(boolean value) {
+        return new TransportConfig(
+                nodeId,
+                endpoint,
+                tls,
+                peers,
+                driver,
+                peerTermLength,
+                clientTermLength,
+                maxMessageLength,
+                ipcIngress,
+                value,
+                faults);
     }
 }

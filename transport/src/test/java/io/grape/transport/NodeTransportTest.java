@@ -123,6 +123,26 @@ class NodeTransportTest {
         }
     }
 
+    @Test
+    void nodeCanRefusePlainTextPeersAndStillServeClients() {
+        String endpoint = TestEndpoints.freeEndpoint();
+        try (NodeTransport node = NodeTransport.open(config(1, endpoint).withPlainTextPeers(false));
+                NodeTransport intruder =
+                        NodeTransport.open(config(2, TestEndpoints.freeEndpoint(), new Peer(1, endpoint)));
+                TestClient client = new TestClient(node, endpoint, TERM_LENGTH, null)) {
+            Wait.until("refusals", () -> {
+                intruder.doSendWork();
+                intruder.sendToPeer(1, buffer, 0, put("vote"));
+                intruder.sendBulkToPeer(1, buffer, 0, put("chunk"));
+                node.pollRaft(collector("raft"), 10);
+                node.pollBulk(collector("bulk"), 10);
+                return node.refusedStreams() >= 3 || !received.isEmpty();
+            });
+            client.exchange("request", "reply");
+            assertThat(received).isEmpty();
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(DriverThreadingMode.class)
     void countsPortUnreachableOnlyForClosedPort(DriverThreadingMode threads) {

@@ -77,6 +77,7 @@ class TransportConfigTest {
                         131_072,
                         4096,
                         true,
+                        true,
                         faults));
     }
 }

@@ -547,6 +547,7 @@ final class NodeBuilder {
                 .withTls(config.operation().security().tlsFor(config.endpoint()))
                 .withDriver(driver)
                 .withIpcIngress(true)
+                .withPlainTextPeers(config.aeron().plainTextPeers())
                 .withFaults(environment.linkFaults());
     }
 

@@ -83,9 +83,13 @@ public final class StreamAdmission {
         this.isInstalled = isInstalled;
     }
 
-    /** Sets the rule for a stream id. Call before subscribing to it. */
+    /** Sets the rule for a stream id, unless that is refused. Call before subscribing to it. */
     public void allow(int streamId, Rule rule) {
-        submit(() -> rules.put(streamId, rule));
+        submit(() -> {
+            if (!refusedStreamIds.containsKey(streamId)) {
+                rules.put(streamId, rule);
+            }
+        });
     }
 
     /** Answers every frame with the given stream id with a refusal. */

@@ -38,6 +38,14 @@ public record AeronSettings(
         IdleMode idle,
 
         @Setting(
+                key = "aeron.plain-text-peers",
+                defaultValue = "true",
+                description =
+                        "Accept other nodes without TLS; false keeps the other users of a single node's machine from "
+                                + "acting as a member")
+        boolean plainTextPeers,
+
+        @Setting(
                 key = "threads.processors",
                 syntax = "map of numbers",
                 description = "Pins threads to Linux CPU numbers: query (the first worker), and either pipeline, sync "
@@ -46,7 +54,7 @@ public record AeronSettings(
 
     /** Uses the default idle strategy and no CPU affinity. */
     public AeronSettings(boolean external, @Nullable String directory) {
-        this(null, external, directory, embedded().idle(), Map.of());
+        this(null, external, directory, embedded().idle(), true, Map.of());
     }
 
     /** Validates the settings and copies the map. Processor availability is checked at node startup. */
@@ -56,6 +64,9 @@ public record AeronSettings(
         }
         if (external && directory == null) {
             throw NodeConfig.invalid("aeron.external: an external driver requires aeron.directory");
+        }
+        if (external && !plainTextPeers) {
+            throw NodeConfig.invalid("aeron.plain-text-peers: an external driver cannot refuse them; use TLS");
         }
         processors = Map.copyOf(processors);
         processors.forEach((thread, processor) -> {

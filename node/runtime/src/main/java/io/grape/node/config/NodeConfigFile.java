@@ -217,6 +217,11 @@ public final class NodeConfigFile {
         requireEffect(config, "http.", operation.http().enabled(), "http.enabled is false");
         requireEffect(config, "http.plain-text", operation.security().tls() != null, "tls.certificate is not set");
         requireEffect(config, "http.certificate", !operation.http().plainText(), "http.plain-text is true");
+        if (!config.aeron().plainTextPeers()
+                && config.members().size() > 1
+                && operation.security().tls() == null) {
+            throw NodeConfig.invalid("aeron.plain-text-peers: a member of a cluster without TLS needs true");
+        }
         requireEffect(config, "index.", config.index().enabled(), "index.enabled is false");
         requireEffect(config, "sync.interval-ms", config.syncPolicy() == SyncPolicy.ASYNC, "sync.policy is not async");
 
