@@ -148,16 +148,13 @@ public final class PointStore implements AutoCloseable {
 
     private static PointStore lockAndOpen(
             PointStoreConfig config, Supplier<StoreManifest> source, @Nullable Executor background) {
-        // Offline commands run without the Vector API, and should not be warned about it.
-        if (Kernels.isSimdSupported()) {
-            var _ = Kernels.startProbe();
-        }
         DirectoryLock lock = DirectoryLock.acquire(config.directory());
         RowTable rows = null;
         try {
             DiskBudget budget = new DiskBudget(config.budgetBytes(), config.diskSpace());
             StoreManifest manifest = source.get();
             rows = RowTable.open(config.directory(), manifest, budget, config.preallocator());
+            Kernels.prepareFor(rows.idCount());
             return new PointStore(config, lock, budget, rows, manifest, background);
         } catch (RuntimeException e) {
             if (rows != null) {
@@ -208,6 +205,7 @@ public final class PointStore implements AutoCloseable {
             checkVector(row, column.column());
         }
         idMap.ensureCapacity(rows.idCount());
+        Kernels.prepareFor(rows.idCount());
         Change change;
         boolean keepsRow;
         int latest = idMap.beginUpdate(key.set(row.idHigh(), row.idLow()));

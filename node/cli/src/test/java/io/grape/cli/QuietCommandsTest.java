@@ -69,7 +69,10 @@ class QuietCommandsTest {
         } finally {
             grape(ExitCode.OK, "cluster stop");
         }
-        assertThat(directory.resolve("cluster/node-1/node.log")).content().contains("Using SIMD kernels");
+        assertThat(directory.resolve("cluster/node-1/node.log"))
+                .content()
+                .contains("Node started")
+                .doesNotContain("scalar kernels");
         grape(ExitCode.OK, "checkpoint verify cluster/node-1/data");
     }
 

@@ -97,7 +97,10 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         createDirectory(directory);
         nodeBudget.disk().refresh();
         IdMap.registerShutdownHook();
-        var _ = Kernels.startProbe();
+        if (!Kernels.isSimdSupported()) {
+            // It then only logs the reason.
+            var _ = Kernels.startProbe();
+        }
         builder.pause();
     }
 

@@ -27,6 +27,8 @@ public final class Kernels {
     /** Selects the Manhattan distance. */
     public static final int MANHATTAN = 2;
 
+    private static final int MIN_POINTS_FOR_SIMD = 100;
+
     private Kernels() {}
 
     /**
@@ -36,6 +38,14 @@ public final class Kernels {
      */
     public static CompletableFuture<Boolean> startProbe() {
         return KernelProbe.RESULT;
+    }
+
+    /** Starts the probe if a store has enough points to repay its two seconds of CPU time. Allocates only the first time. */
+    public static void prepareFor(long points) {
+        // Offline commands run without the Vector API, and should not be warned about it.
+        if (points >= MIN_POINTS_FOR_SIMD && isSimdSupported()) {
+            var _ = startProbe();
+        }
     }
 
     /** Returns whether the JVM has the Vector API and the C2 compiler. The answer never changes. */
