@@ -1,6 +1,6 @@
 #!/bin/sh
-# Runs Maven with JDK 25, whatever the default JDK is. Without a Maven in MAVEN_HOME or on PATH, it downloads the pinned
-# version to ~/.m2/wrapper.
+# Runs Maven with JDK 25, whatever the default JDK is; see bin/download-jdk if there is none. Without a Maven in MAVEN_HOME
+# or on PATH, it downloads the pinned version to ~/.m2/wrapper.
 #
 #   GRAPE_MAVEN=pinned  ignores an installed Maven
 #   MVNW_REPOURL        mirror of Maven Central from which Maven is downloaded
@@ -9,7 +9,8 @@ maven_sha512=ed41650d42485cfc243fad22158caf9cbb5dc408ce7a09ddb94dd42a019de929ca4
 
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/bin/find-jdk"
-find_jdk || exit 69
+. "$here/bin/download-jdk"
+require_jdk || exit 69
 if [ -n "${MAVEN_HOME:-}" ] && [ -x "$MAVEN_HOME/bin/mvn" ]; then
     mvn=$MAVEN_HOME/bin/mvn
 else

@@ -17,6 +17,6 @@ final class AotCacheCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         var shape = new WarmUp.Shape(true, false, true, SyncPolicy.FORCE);
-        return new WarmUp(ROUNDS, Duration.ofMinutes(1), shape).run() ? ExitCode.OK : ExitCode.INTERNAL_ERROR;
+        return new WarmUp(ROUNDS, Duration.ofMinutes(1), shape).run(_ -> {}) ? ExitCode.OK : ExitCode.INTERNAL_ERROR;
     }
 }

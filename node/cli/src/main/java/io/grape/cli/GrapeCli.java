@@ -129,7 +129,7 @@ public final class GrapeCli implements Runnable {
         try {
             NodeConfig config = NodeConfigFile.load(configuration, System.getenv());
             WipedFounderCheck.run(config);
-            return NodeRunner.run(config, BootstrapPolicy.ALL_MEMBERS, out);
+            return NodeRunner.run(config, BootstrapPolicy.ALL_MEMBERS, out, () -> {});
         } catch (Exception ex) {
             return reportError(ex, err);
         }

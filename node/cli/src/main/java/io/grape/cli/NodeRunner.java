@@ -1,9 +1,12 @@
 package io.grape.cli;
 
 import io.grape.gateway.Gateway;
+import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.server.security.ServerKey;
+import io.grape.server.status.NodeHealth;
+import io.grape.vectors.kernel.Kernels;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -18,27 +21,46 @@ final class NodeRunner {
      * Runs a node until SIGTERM, SIGINT or a failure.
      *
      * @param out receives the startup banner
+     * @param onStarted runs once the node accepts requests, and an exit would close it
      */
-    static int run(NodeConfig config, BootstrapPolicy bootstrapPolicy, PrintWriter out) throws InterruptedException {
+    static int run(NodeConfig config, BootstrapPolicy bootstrapPolicy, PrintWriter out, Runnable onStarted)
+            throws InterruptedException {
         try (ServedNode served = ServedNode.launchCold(config, bootstrapPolicy)) {
             // On SIGTERM or SIGINT, the JVM waits for this hook to close the node before exiting.
             Runtime.getRuntime().addShutdownHook(new Thread(served::close, "stop-node"));
             Optional<Gateway> gateway = served.awaitGateway();
-            Duration limit = Duration.ofSeconds(config.operation().warmUpSeconds());
-            if (gateway.isPresent() && limit.isPositive()) {
-                gateway.get().connectEarly(new String(ServerKey.credentials(System.getenv()), StandardCharsets.UTF_8));
-                var shape = WarmUp.Shape.of(config, gateway.get());
-                new WarmUp(shape.rounds(), limit, shape).run();
-            }
-            // Frees the buffers of the warm-up and promotes the objects of startup. Otherwise the first young
-            // collections would copy them, and pause a node that is by then serving requests.
-            System.gc();
-            IdleCollector.start();
-            served.node().setWarmingUp(false);
+            gateway.ifPresent(started ->
+                    started.connectEarly(new String(ServerKey.credentials(System.getenv()), StandardCharsets.UTF_8)));
             printBanner(config, gateway, out);
+            onStarted.run();
+            boolean warmsUp = gateway.isPresent() && config.operation().warmUpSeconds() > 0;
+            if (warmsUp || config.members().size() > 1) {
+                var _ = Kernels.startProbe();
+            }
+            if (warmsUp) {
+                warmUp(served.node(), WarmUp.Shape.of(config, gateway.get()), out);
+            }
+            served.node().setWarmUpPercent(NodeHealth.WARM);
+            IdleCollector.start();
             served.node().awaitShutdown();
         }
         return ExitCode.OK;
+    }
+
+    private static void warmUp(GrapeNode node, WarmUp.Shape shape, PrintWriter out) throws InterruptedException {
+        out.println("warm-up   started; requests are already served, and only /readyz waits");
+        out.flush();
+        Duration limit = Duration.ofSeconds(node.config().operation().warmUpSeconds());
+        new WarmUp(shape.rounds(), limit, shape).run(percent -> {
+            node.setWarmUpPercent(percent);
+            out.println("warm-up   " + percent + " %");
+            out.flush();
+        });
+        // Frees the buffers of the warm-up and promotes the objects of startup. Otherwise the first young
+        // collections would copy them, and pause a node that is by then ready.
+        System.gc();
+        out.println("warm-up   done");
+        out.flush();
     }
 
     private static void printBanner(NodeConfig config, Optional<Gateway> gateway, PrintWriter out) {

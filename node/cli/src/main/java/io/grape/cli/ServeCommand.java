@@ -9,8 +9,14 @@ import io.grape.node.config.JoinedConfig;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.node.config.QdrantVariables;
+import io.grape.platform.file.IoErrors;
 import io.grape.raft.core.BootstrapPolicy;
+import io.grape.transport.FreePorts;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +54,8 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
 
     @Option(
             names = "--port",
-            description = "UDP port. Default: " + NodeConfig.DEFAULT_PORT + ", or the next free port with --join")
+            description = "UDP port. Default: " + NodeConfig.DEFAULT_PORT
+                    + ", or the next free port with --join. 0 picks a free port for a single node")
     private @Nullable Integer port;
 
     @Option(
@@ -131,8 +138,18 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
             description = "Exit when the process with this id exits")
     private @Nullable Long parentPid;
 
+    @Option(
+            names = "--clients-lock",
+            paramLabel = "FILE",
+            hidden = true,
+            description = "Exit when no process holds a shared POSIX lock on this file")
+    private @Nullable Path clientsLock;
+
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws InterruptedException, IOException {
+        if (Objects.equals(port, 0) && seeds.isEmpty()) {
+            port = FreePorts.find(1).getFirst();
+        }
         OptionRules.of(spec)
                 .excludes("--print-config", "--unsafe-bootstrap-with-quorum", "--parent-pid")
                 .excludes("--join", "--unsafe-bootstrap-with-quorum")
@@ -165,7 +182,7 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
             err().flush();
         }
         exitWithParent();
-        return NodeRunner.run(config, bootstrapPolicy(), out());
+        return NodeRunner.run(config, bootstrapPolicy(), out(), this::exitAfterLastClient);
     }
 
     /** Returns the node's configuration, after preparing an empty data directory to join or rejoin a cluster. */
@@ -276,5 +293,22 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
             System.exit(ExitCode.OK);
         }
         var _ = parent.get().onExit().thenRun(() -> System.exit(ExitCode.OK));
+    }
+
+    /** The lock is held until the process ends, so that a new client waits for the exit and then starts another node. */
+    private void exitAfterLastClient() {
+        Path file = clientsLock;
+        if (file == null) {
+            return;
+        }
+        Thread.ofPlatform().name("grape-clients-lock").daemon().start(() -> {
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
+                    FileLock _ = channel.lock()) {
+                System.exit(ExitCode.OK);
+            } catch (IOException ex) {
+                err().println("grape: cannot lock " + file + ": " + IoErrors.reason(ex));
+                System.exit(ExitCode.FAULT);
+            }
+        });
     }
 }

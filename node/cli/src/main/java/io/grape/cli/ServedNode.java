@@ -16,6 +16,7 @@ import io.grape.node.config.SecuritySettings;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.server.security.AuditLog;
 import io.grape.server.security.Authenticator;
+import io.grape.server.status.NodeHealth;
 import io.grape.server.status.StatusPages;
 import io.grape.shards.health.ShardView;
 import io.grape.transport.tls.TlsContext;
@@ -64,7 +65,7 @@ public final class ServedNode implements Host, AutoCloseable {
         return launch(config, bootstrapPolicy, environment, false);
     }
 
-    /** Starts a node that is not ready until the caller clears {@link GrapeNode#setWarmingUp}. */
+    /** Starts a node that is not ready until the caller completes {@link GrapeNode#setWarmUpPercent}. */
     static ServedNode launchCold(NodeConfig config, BootstrapPolicy bootstrapPolicy) {
         return launch(config, bootstrapPolicy, NodeEnvironment.DEFAULT, true);
     }
@@ -85,7 +86,7 @@ public final class ServedNode implements Host, AutoCloseable {
                 served.pages.markLoading();
                 environment.loadListener().run();
             }));
-            node.setWarmingUp(isCold);
+            node.setWarmUpPercent(isCold ? 0 : NodeHealth.WARM);
             served.node = node;
             served.pages = node.statusPages();
             return served;

@@ -23,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
@@ -42,11 +44,17 @@ final class WarmUp {
     private static final long REQUIRED_HEAP_MIB = 200;
     private static final long EXIT_TIMEOUT_SECONDS = 15;
 
+    private static final int PROGRESS_STEP = 20;
+
+    /** The share of the time limit that is left for stopping the temporary nodes. */
+    private static final double STOP_SHARE = 0.2;
+
     private final int rounds;
     private final Duration limit;
     private final Shape shape;
     private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
     private volatile boolean isCancelled;
+    private int reportedPercent;
 
     /**
      * What the temporary cluster copies from the real node, because compiled code that meets another case is discarded.
@@ -76,14 +84,17 @@ final class WarmUp {
         this.shape = shape;
     }
 
-    /** Returns within the time limit. After a failure or a timeout, logs a warning and returns false. */
-    boolean run() throws InterruptedException {
-        // The last fifth of the time is for stopping the temporary nodes.
-        long deadlineNs = System.nanoTime() + limit.toNanos() / 5 * 4;
+    /**
+     * Returns within the time limit. After a failure or a timeout, logs a warning and returns false.
+     *
+     * @param progress receives rising percentages below 100, on another thread
+     */
+    boolean run(IntConsumer progress) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + (long) (limit.toNanos() * (1 - STOP_SHARE));
         Thread.ofPlatform().name("grape-warm-up").daemon().start(() -> {
             try (QuietScope _ = QuietScope.open();
                     ShutdownHook _ = ShutdownHook.add("stop-warm-up", this::cancel)) {
-                exercise(deadlineNs);
+                exercise(round -> continues(round, deadlineNs, progress));
                 finished.complete(true);
             } catch (Exception | Error ex) {
                 finished.completeExceptionally(ex);
@@ -107,7 +118,21 @@ final class WarmUp {
                 .join();
     }
 
-    private void exercise(long deadlineNs) throws IOException, GeneralSecurityException {
+    private boolean continues(int round, long deadlineNs, IntConsumer progress) {
+        long remainingNs = deadlineNs - System.nanoTime();
+        if (round >= rounds || isCancelled || remainingNs <= 0) {
+            return false;
+        }
+        double share = Math.max((double) round / rounds, 1 - (double) remainingNs / limit.toNanos() - STOP_SHARE);
+        int percent = (int) (100 * share) / PROGRESS_STEP * PROGRESS_STEP;
+        if (percent > reportedPercent) {
+            reportedPercent = percent;
+            progress.accept(percent);
+        }
+        return true;
+    }
+
+    private void exercise(IntPredicate continues) throws IOException, GeneralSecurityException {
         // Running out of memory would end the process.
         long heapMib = Runtime.getRuntime().maxMemory() >> 20;
         if (heapMib < REQUIRED_HEAP_MIB) {
@@ -127,7 +152,7 @@ final class WarmUp {
                                 .toList(),
                         key,
                         shape.hasHttpTls() ? scratch.files().resolve("ca.pem") : null,
-                        round -> round < rounds && !isCancelled && System.nanoTime() - deadlineNs < 0);
+                        continues);
             } finally {
                 CloseHelper.closeAll(nodes);
             }

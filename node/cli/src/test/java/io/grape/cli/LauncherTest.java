@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +35,7 @@ class LauncherTest {
         copy("grape");
         copy("bin/grape");
         copy("bin/class-cache");
+        copy("bin/download-jdk");
         copy("bin/find-jdk");
         copy("bin/jvm-flags");
         Files.createDirectories(root.resolve("node/store/src/main"));
@@ -52,7 +54,16 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"grape", "mvnw", "bin/grape", "bin/class-cache", "bin/find-jdk", "bin/fetch-data"})
+    @ValueSource(
+            strings = {
+                "grape",
+                "mvnw",
+                "bin/grape",
+                "bin/class-cache",
+                "bin/download-jdk",
+                "bin/find-jdk",
+                "bin/fetch-data"
+            })
     void scriptsAreValidPosixShell(String script) throws Exception {
         assertThat(execute(List.of("sh", "-n", Repository.root().resolve(script).toString()), directory))
                 .isEqualTo(new Outcome(0, ""));
@@ -143,34 +154,35 @@ class LauncherTest {
     @Test
     void nodesThatStartTogetherCreateOneCacheWhichLastsUntilAJarOrTheJdkChanges() throws Exception {
         stubRecorder("");
+        serveUntilCached(root.resolve("cache"));
         Path jar = Files.createFile(Files.createDirectory(root.resolve("lib")).resolve("a.jar"));
         Path launcher = root.resolve("bin/grape");
         assertThat(launch(launcher, "status").output()).doesNotContain("AOT");
 
         String together = "\"$0\" serve & \"$0\" serve & \"$0\" serve & wait";
         assertThat(execute(List.of("sh", "-c", together, launcher.toString()), directory)
-                        .output()
-                        .lines())
-                .filteredOn(line -> line.startsWith("<-XX:AOTCache=" + root))
-                .hasSize(3);
+                        .output())
+                .doesNotContain("AOTCache");
         assertThat(launch(launcher, "status").output()).contains("-XX:AOTCache=");
         assertThat(recordings()).singleElement().asString().contains("--add-modules=jdk.incubator.vector");
 
         Files.writeString(jar, "changed");
-        launch(launcher, "serve");
-        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.10\"\n");
-        launch(launcher, "serve");
+        assertThat(launch(launcher, "status").output()).doesNotContain("AOT");
         assertThat(launch(launcher, "aot-cache").exitCode()).isZero();
-        assertThat(recordings()).hasSize(4);
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.10\"\n");
+        assertThat(launch(launcher, "status").output()).doesNotContain("AOT");
+        assertThat(launch(launcher, "aot-cache").exitCode()).isZero();
+        assertThat(recordings()).hasSize(3);
         assertThat(root.resolve("cache").toFile().list()).hasSize(1);
     }
 
     @Test
     void failedCacheCreationIsNotRepeatedAndTheNodeStarts() throws Exception {
         stubRecorder("exit 1");
+        serveUntilCached(root.resolve("node/cli/target/launcher/cache"));
         for (int start = 0; start < 2; start++) {
             assertThat(launch(root.resolve("grape"), "serve").output())
-                    .endsWith("<serve>\n")
+                    .contains("<serve>\n")
                     .doesNotContain("AOT");
         }
         assertThat(recordings()).hasSize(1);
@@ -193,7 +205,7 @@ class LauncherTest {
     @ValueSource(strings = {"kill $LAUNCHER", "kill -STOP $PPID; kill $LAUNCHER; kill -KILL $PPID"})
     void terminationDuringCacheCreationLeavesNoProcessOrFile(String signals) throws Exception {
         stubRecorder("echo $$ > pid; " + signals + "; exec sleep 600");
-        String script = "export LAUNCHER=$$; exec \"$0\" serve";
+        String script = "export LAUNCHER=$$; exec \"$0\" aot-cache";
         Outcome outcome =
                 execute(List.of("sh", "-c", script, root.resolve("bin/grape").toString()), directory);
 
@@ -209,6 +221,29 @@ class LauncherTest {
         assertThat(root.resolve("cache")).isEmptyDirectory();
     }
 
+    @Test
+    void nodeThatExitsEndsTheCreationOfItsCache() throws Exception {
+        stubRecorder("touch started; exec sleep 600");
+        Files.writeString(
+                jdk.resolve("bin/java"), "until [ -e started ]; do sleep 0.1; done\n", StandardOpenOption.APPEND);
+
+        launch(root.resolve("bin/grape"), "serve");
+
+        Wait.until("the files are deleted", () -> root.resolve("cache").toFile().list().length == 0);
+    }
+
+    @Test
+    void namedCacheFileIsUsedAndNeverReplaced() throws Exception {
+        stubRecorder("");
+        Path cache = Files.writeString(directory.resolve("classes.aot"), "shipped");
+        for (String command : List.of("aot-cache", "serve")) {
+            List<String> words = List.of("env", "GRAPE_AOT_CACHE=" + cache, root + "/bin/grape", command);
+            assertThat(execute(words, directory).output().contains("<-XX:AOTCache=" + cache + ">"))
+                    .isEqualTo(command.equals("serve"));
+        }
+        assertThat(cache).hasContent("shipped");
+    }
+
     /** Installs a JVM that writes a cache when asked, and runs a script in place of the training run. */
     private void stubRecorder(String training) throws IOException {
         executable(jdk.resolve("bin/java"), """
@@ -220,6 +255,14 @@ class LauncherTest {
                     esac
                 done
                 """.formatted(training));
+    }
+
+    /** Makes the stub's node wait for the cache, which therefore cannot be created before the node starts. */
+    private void serveUntilCached(Path cache) throws IOException {
+        String script = """
+                case $* in *' serve') until ls '%s' 2>/dev/null | grep -q 'aot$'; do sleep 0.1; done ;; esac
+                """.formatted(cache);
+        Files.writeString(jdk.resolve("bin/java"), script, StandardOpenOption.APPEND);
     }
 
     private List<String> recordings() throws IOException {
@@ -309,6 +352,7 @@ class LauncherTest {
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(workingDirectory.toFile()).redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", jdk.toString());
+        builder.environment().put("GRAPE_JDK_DOWNLOAD", "off");
         List.of("GRAPE_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS").forEach(builder.environment()::remove);
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -40,7 +40,7 @@ class MavenWrapperTest {
                 .replaceFirst("maven_version=.*", "maven_version=1")
                 .replaceFirst("maven_sha512=.*", "maven_sha512=" + checksum);
         Files.writeString(home.resolve("mvnw"), script);
-        for (String file : List.of("bin/find-jdk", ".mvn/InstallMaven.java")) {
+        for (String file : List.of("bin/find-jdk", "bin/download-jdk", ".mvn/InstallMaven.java")) {
             Files.createDirectories(home.resolve(file).getParent());
             Files.copy(Repository.root().resolve(file), home.resolve(file));
         }

@@ -70,7 +70,8 @@ class WarmUpSystemTest {
         shell.close();
 
         start(200, "-Xlog:class+load:file=" + directory.resolve("classes"));
-        await("/cluster/health", "warming up");
+        await("/readyz", "warming up (");
+        assertThat(send("POST", "/collections/c/points/count", "{}")).contains("3000");
         assertThat(send("GET", "/livez", "")).startsWith("200");
         assertThat(send("GET", "/startupz", "")).startsWith("200");
         await("/readyz", "are ready");
@@ -82,6 +83,7 @@ class WarmUpSystemTest {
         assertThat(directory.resolve("0.log"))
                 .content()
                 .containsOnlyOnce("Node started")
+                .containsSubsequence("\nhttp  ", "warm-up   started", "warm-up   40 %", "warm-up   done")
                 .doesNotContain("Audit", "exercise", "Warm-up", "Node stopped");
         assertThat(send("GET", "/metrics", "")).startsWith("200").doesNotContain("exercise");
         assertThat(Shell.run("grep -rl exercise " + directory.resolve("data") + " || true"))
@@ -123,7 +125,7 @@ class WarmUpSystemTest {
     void replicatedExerciseSucceedsOverTlsAndRecordsNoEvents() throws Exception {
         try (Recording recording = new Recording()) {
             recording.start();
-            assertThat(new WarmUp(2, Shell.TIMEOUT, new WarmUp.Shape(true, true, true, SyncPolicy.FORCE)).run())
+            assertThat(new WarmUp(2, Shell.TIMEOUT, new WarmUp.Shape(true, true, true, SyncPolicy.FORCE)).run(_ -> {}))
                     .isTrue();
             recording.dump(directory.resolve("events.jfr"));
         }

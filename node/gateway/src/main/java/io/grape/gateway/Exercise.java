@@ -118,7 +118,9 @@ public final class Exercise {
 
     private void restRound(int round) throws IOException {
         if (round == 0) {
-            send("PUT", "", "{'vectors': {'size': " + DIMENSION + ", 'distance': 'Cosine'}}");
+            String dense = "'vectors': {'size': " + DIMENSION + ", 'distance': 'Cosine'}";
+            send("PUT", "", "{" + dense + ", 'sparse_vectors': {'words': {'modifier': 'idf'}}}");
+            searchText();
             send("PUT", "/index?wait=true", "{'field_name': 'tag', 'field_schema': 'keyword'}");
         }
         StringJoiner points = new StringJoiner(", ", "{'points': [", "]}");
@@ -136,6 +138,20 @@ public final class Exercise {
                 send("POST", "/points/query", "{'query': " + rest);
             }
         }
+    }
+
+    /** Runs once, because loading the classes of text analysis takes much longer than compiling them gains. */
+    private void searchText() throws IOException {
+        String words = "{'text': 'Ripening grapes', 'model': 'qdrant/bm25'}";
+        String filter = "'filter': {'must': [{'key': 'text', 'match': {'text': 'grapes'}}]}";
+        send("PUT", "/index?wait=true", "{'field_name': 'text', 'field_schema': 'text'}");
+        send(
+                "PUT",
+                "/points?wait=true",
+                "{'points': [{'id': 0, 'vector': {'words': " + words + "}, 'payload': {'text': 'grapes'}}]}");
+        String prefetch = "[{'query': " + words + ", 'using': 'words'}, {'query': " + vector() + "}]";
+        send("POST", "/points/query", "{'prefetch': " + prefetch + ", 'query': {'fusion': 'rrf'}, " + filter + "}");
+        send("GET", "", "");
     }
 
     private void writeOneAtATime(int count) throws IOException {

@@ -148,9 +148,9 @@ public final class GrapeNode implements AutoCloseable {
         return Objects.requireNonNull(telemetry).pages();
     }
 
-    /** Sets whether the readiness probe fails because the process is warming up. The node serves requests regardless. */
-    public void setWarmingUp(boolean value) {
-        Objects.requireNonNull(telemetry).health().setWarmingUp(value);
+    /** Sets the progress of the process's warm-up. The readiness probe fails below 100, but requests are served. */
+    public void setWarmUpPercent(int percent) {
+        Objects.requireNonNull(telemetry).health().setWarmUpPercent(percent);
     }
 
     /** Adds a request that a gateway rejected for a missing or invalid key to the node's metrics. Thread-safe. */

@@ -24,6 +24,9 @@ public final class NodeHealth {
     /** Maximum apply lag of a ready replica. With more lag, reads would be stale or delayed. */
     public static final long MAX_LAG_ENTRIES = 10_000;
 
+    /** The progress of a warm-up that has ended, in percent. */
+    public static final int WARM = 100;
+
     private static final int MAX_LISTED_GROUPS = 5;
     private static final int MAX_LISTED_PROBLEMS = 15;
 
@@ -32,7 +35,7 @@ public final class NodeHealth {
     private volatile Map<Integer, Long> lastIndexesAtStart = Map.of();
     private volatile Supplier<List<Integer>> awaitedGroups = List::of;
     private volatile Supplier<List<Problem>> problems = List::of;
-    private volatile boolean warmingUp;
+    private volatile int warmUpPercent = WARM;
     private volatile boolean stopping;
 
     /** @param failure supplies the exception that terminated a node thread, or null */
@@ -57,14 +60,14 @@ public final class NodeHealth {
         problems = source;
     }
 
-    /** Sets whether the node is not ready because its process is warming up. */
-    public void setWarmingUp(boolean value) {
-        warmingUp = value;
+    /** Sets the progress of the process's warm-up. Below {@link #WARM}, the node is not ready. */
+    public void setWarmUpPercent(int percent) {
+        warmUpPercent = percent;
     }
 
     /** Returns whether the process is warming up. */
     public boolean isWarmingUp() {
-        return warmingUp;
+        return warmUpPercent < WARM;
     }
 
     /** Marks the node as not ready because it is shutting down. */
@@ -94,8 +97,9 @@ public final class NodeHealth {
         if (!hasStarted()) {
             reasons.add("the node is starting");
         }
-        if (warmingUp) {
-            reasons.add("the node is warming up");
+        int percent = warmUpPercent;
+        if (percent < WARM) {
+            reasons.add("the node is warming up (" + percent + " %)");
         }
         if (stopping) {
             reasons.add("the node is stopping");
