@@ -50,8 +50,45 @@ jobs:
           docker run --rm "$image" --version
           docker push "$image"
 
+  wheel:
+    needs: test
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, macos-15-intel]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: .ci/test-wheel
+      - uses: actions/upload-artifact@v6
+        with:
+          name: wheel-${{ matrix.runner }}
+          path: python/target/dist/*.whl
+
+  # PyPI must list this workflow and environment as a trusted publisher. There is no source distribution, because the
+  # build needs the whole repository.
+  pypi:
+    needs: draft
+    runs-on: ubuntu-24.04
+    environment: pypi
+    permissions:
+      id-token: write
+    steps:
+      - uses: actions/download-artifact@v7
+        with:
+          pattern: wheel-*
+          merge-multiple: true
+          path: dist
+      - uses: pypa/gh-action-pypi-publish@release/v1
+
   draft:
-    needs: build
+    needs: [build, wheel]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:
@@ -68,7 +105,7 @@ jobs:
       - run: ./mvnw -B -ntp package -Pintegrations -DskipTests -pl integrations/spark -am
       - uses: actions/download-artifact@v7
         with:
-          pattern: archive-*
+          pattern: "{archive,wheel}-*"
           merge-multiple: true
           path: target/release
       # Fails unless the tag, the POMs and the changelog have the same version.
@@ -76,7 +113,7 @@ jobs:
         run: |
           version=${GITHUB_REF_NAME#v}
           cp "integrations/spark/target/grape-spark-$version.jar" target/release
-          (cd target/release && sha256sum grape-* > SHA256SUMS)
+          (cd target/release && sha256sum grape* > SHA256SUMS)
           awk -v version="$version" '/^## / { found = $2 == version; next } found' CHANGELOG.md > target/notes.md
           test -s target/notes.md
       - name: Publish one image for both processors

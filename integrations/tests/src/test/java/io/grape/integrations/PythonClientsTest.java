@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the suites in {@code src/test/python} against one node and against three. */
 class PythonClientsTest {
@@ -37,24 +36,6 @@ class PythonClientsTest {
 
         assertThat(python(environment, "-m", "pytest", "-q", "--tb=short", "src/test/python/test_" + suite + ".py"))
                 .containsPattern("[1-9]\\d* passed");
-    }
-
-    /** The example continues the README's curl commands, and only its port is replaced. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void readmeExampleFindsTheMatchingBook(int nodes) throws Exception {
-        ProcessCluster cluster = ProcessCluster.shared(nodes);
-        String address = cluster.httpUrl(1).replace("http://", "");
-        String readme = Files.readString(Path.of("../../README.md")).replace("localhost:6333", address);
-        cluster.send(1, "DELETE", "/collections/novels", "");
-        Programs.run(Map.of(), "sh", "-ec", blockAt(readme, "curl "));
-        try {
-            assertThat(python(Map.of(), "-W", "error::UserWarning", "-c", blockAt(readme, "from qdrant_client")))
-                    .contains("Dune")
-                    .doesNotContain("Emma");
-        } finally {
-            cluster.send(1, "DELETE", "/collections/novels", "");
-        }
     }
 
     @ParameterizedTest

@@ -1,0 +1,59 @@
+"""A Qdrant client that follows its node across restarts and forks."""
+
+from __future__ import annotations
+
+import os
+from typing import Any
+
+from qdrant_client import QdrantClient
+
+from grapedb._node import Node
+
+
+class Client(QdrantClient):
+    """A ``QdrantClient`` that keeps its :attr:`node` running until it is closed. Thread-safe.
+
+    If the node has crashed, the next call restarts it. A call that is in progress during a crash fails as it would with
+    any server, and its write may or may not have been applied.
+    """
+
+    def __init__(self, node: Node, options: dict[str, Any]) -> None:
+        self.node = node
+        self._options = options
+        self._connect()
+
+    def _connect(self) -> None:
+        defaults = self.node.client_options()
+        options = {**defaults, **self._options}
+        for name in ("headers", "grpc_options"):
+            options[name] = {**defaults[name], **(options[name] or {})}
+        self._connected_to = (os.getpid(), defaults["headers"]["api-key"])
+        super().__init__(**options)
+
+    # Every method of QdrantClient delegates to this attribute. A forked child must not share its parent's sockets, and
+    # a restarted node has a new address and key.
+    @property
+    def _client(self) -> Any:
+        if self._connected_to != (os.getpid(), self.node.api_key):
+            self._connect()
+        return self._remote
+
+    @_client.setter
+    def _client(self, remote: Any) -> None:
+        self._remote = remote
+
+    def close(self, grpc_grace: float | None = None, **kwargs: Any) -> None:
+        """Closes the connections. If this was the node's last client, waits until the node has exited."""
+        self._remote.close(grpc_grace=grpc_grace, **kwargs)
+        self.node.close()
+
+    def __del__(self) -> None:
+        # Unlike the base class, leaves the node open for anyone who still refers to it, and does not wait for its exit.
+        if hasattr(self, "_remote") and self._connected_to[0] == os.getpid():
+            self._remote.close()
+
+    def __enter__(self) -> Client:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
