@@ -1063,6 +1063,38 @@
         <data name="name" id="8" type="varStringEncoding" description="Collection name of 1 to 255 characters"/>
     </sbe:message>
 
+    <sbe:message name="Embed" id="640" description="Converts texts to vectors with a model that is configured on the receiving node">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="collectionId" id="3" type="int32" description="Collection for which the vectors are meant; 0 lets an administrator try the model"/>
+        <field name="timeoutMs" id="4" type="int32" description="Time within which the node answers; 0 = the limit of the model"/>
+        <field name="dimension" id="5" type="int32" description="Required number of dimensions; 0 = any"/>
+        <field name="isStored" id="6" type="BooleanType" description="Whether the texts are documents, which need write access, rather than queries"/>
+        <group name="texts" id="7" dimensionType="groupSizeEncoding" description="The texts, without a prefix">
+            <data name="text" id="8" type="varStringEncoding" description="One text"/>
+        </group>
+        <data name="model" id="9" type="varStringEncoding" description="Name of the model"/>
+        <data name="recorded" id="10" type="varStringEncoding" description="The option embedding_model of the vector, or empty"/>
+    </sbe:message>
+    <sbe:message name="EmbedReply" id="641" description="The vectors of an Embed request">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="dimension" id="3" type="int32" description="Number of dimensions of each vector"/>
+        <data name="identity" id="4" type="varStringEncoding" description="What a collection records about the model"/>
+        <data name="vectors" id="5" type="varDataEncoding" description="The float32 components, in the order of the texts"/>
+    </sbe:message>
+    <sbe:message name="RecordModel" id="642" description="Records the embedding model of a vector, unless it has another">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
+        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
+        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
+        <field name="collectionId" id="6" type="int32" description="Collection id"/>
+        <field name="knownIndex" id="7" type="int64" description="Highest log index seen before the first attempt"/>
+        <data name="vector" id="8" type="varStringEncoding" description="Name of the vector"/>
+        <data name="identity" id="9" type="varStringEncoding" description="From an EmbedReply"/>
+    </sbe:message>
+
     <sbe:message name="PublishCollection" id="455" description="Gives a collection a name and aliases in one step, optionally in place of another">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>

@@ -22,6 +22,7 @@ import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.ImportRowsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PublishCollectionDecoder;
+import io.grape.codecs.sbe.RecordModelDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UndropCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
@@ -214,6 +215,10 @@ public final class ChangeFeed {
                                 .collectionId(),
                         "",
                         List.of());
+            case RecordModelDecoder.TEMPLATE_ID -> {
+                var message = new RecordModelDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
+                yield new Change(position, Change.Kind.ALTERED, message.collectionId(), "", List.of());
+            }
             case UpdateAliasesDecoder.TEMPLATE_ID ->
                 new Change(position, Change.Kind.ALIASES_CHANGED, -1, "", List.of());
             case RenameCollectionDecoder.TEMPLATE_ID -> {

@@ -183,6 +183,12 @@ public final class CollectionClient {
                 options.consistency(), options.node(), options.heapListener(), options.shardKeys(), source));
     }
 
+    /** Looks the collection up, and returns the API that converts text to vectors for it with a model of the node. */
+    public TextEmbedder embedder() {
+        var fixed = new CollectionBinding(client.catalog(), null, binding.refreshDefinition());
+        return new TextEmbedder(router, client.catalog(), fixed, new CollectionClient(client, router, fixed, options));
+    }
+
     /**
      * Ranks points. A query without prefetches or point ids as inputs takes one round trip.
      *

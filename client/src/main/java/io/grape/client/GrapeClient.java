@@ -242,6 +242,16 @@ public final class GrapeClient implements AutoCloseable {
         return targets;
     }
 
+    /**
+     * Returns the number of dimensions of an embedding model, by embedding one word. Requires the admin role.
+     *
+     * @throws GrapeException as {@link TextEmbedder} does
+     */
+    public int embeddingDimension(String model) {
+        ClientRequest request = router.request().embed(0, 0, true, List.of("dimension"), model, "");
+        return router.await(request, ReplyDecoder::embedded).vectors().getFirst().length;
+    }
+
     CatalogClient catalog() {
         return catalog;
     }

@@ -26,5 +26,14 @@ public final class MessageLimits {
     /** The least {@code retryAfterMs} with which {@code BACK_PRESSURE} means that an overloaded node has shed a read. */
     public static final int SHED_RETRY_AFTER_MS = 100;
 
+    /** Maximum number of characters in the texts of one {@code Embed} request, and therefore in one text. */
+    public static final int MAX_EMBED_CHARS = 1 << 18;
+
+    /** Maximum number of components in the vectors of one {@code Embed} request. */
+    public static final int MAX_EMBED_COMPONENTS = 1 << 18;
+
+    /** Maximum number of texts in one {@code Embed} request. */
+    public static final int MAX_EMBED_TEXTS = 128;
+
     private MessageLimits() {}
 }

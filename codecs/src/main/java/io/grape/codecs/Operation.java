@@ -11,6 +11,8 @@ import io.grape.codecs.sbe.CompactionReplyDecoder;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.DropCollectionDecoder;
+import io.grape.codecs.sbe.EmbedDecoder;
+import io.grape.codecs.sbe.EmbedReplyDecoder;
 import io.grape.codecs.sbe.ExportPinnedRowsDecoder;
 import io.grape.codecs.sbe.ExportRowsDecoder;
 import io.grape.codecs.sbe.GetDecoder;
@@ -34,6 +36,7 @@ import io.grape.codecs.sbe.RebalanceReplyDecoder;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.codecs.sbe.RebuildCollectionDecoder;
 import io.grape.codecs.sbe.RecordBackupDecoder;
+import io.grape.codecs.sbe.RecordModelDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.RouteQueryDecoder;
 import io.grape.codecs.sbe.RouteReplyDecoder;
@@ -225,6 +228,22 @@ public enum Operation {
             Routing.METADATA,
             Merge.NONE,
             "collection"),
+    /** Converts texts to vectors. Its handler requires write access for documents. It changes no replicated state. */
+    EMBED(
+            EmbedDecoder.TEMPLATE_ID,
+            EmbedReplyDecoder.TEMPLATE_ID,
+            Kind.INLINE,
+            Role.READ,
+            Routing.METADATA,
+            Merge.NONE),
+    /** Records the embedding model of a vector. The first write of a document does so, and thus needs no admin role. */
+    RECORD_MODEL(
+            RecordModelDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.WRITE,
+            Role.WRITE,
+            Routing.METADATA,
+            Merge.NONE),
     /** Changes aliases. */
     UPDATE_ALIASES(
             UpdateAliasesDecoder.TEMPLATE_ID,
@@ -473,7 +492,7 @@ public enum Operation {
     /** Returns the {@link FeatureVersion} that the receiving group must have activated. */
     @HotPath
     public int minFeatureVersion() {
-        return FeatureVersion.BASELINE;
+        return this == EMBED || this == RECORD_MODEL ? FeatureVersion.V5 : FeatureVersion.BASELINE;
     }
 
     /** Returns which groups receive the request. */

@@ -5,7 +5,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 
 /** Signals that a value or request is invalid regardless of the stored data. The code tells the kinds apart. */
-public final class ModelException extends GrapeException {
+public class ModelException extends GrapeException {
     private static final long serialVersionUID = 1L;
 
     /** Creates an exception with a specific code, such as {@code DIMENSION_MISMATCH}. */

@@ -67,7 +67,8 @@ final class TableMapping {
                         List.of(),
                         options.payloadColumn(),
                         options.droppedColumns(),
-                        options.shardKeyColumn()),
+                        options.shardKeyColumn(),
+                        null),
                 List.of());
         List<String> found;
         try {

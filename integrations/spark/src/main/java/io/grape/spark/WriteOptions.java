@@ -102,7 +102,8 @@ final class WriteOptions implements Serializable {
                 list("vector-column"),
                 values.get("payload-column"),
                 list("drop-column"),
-                values.get("shard-key-column"));
+                values.get("shard-key-column"),
+                null);
     }
 
     boolean hasShardKeys() {

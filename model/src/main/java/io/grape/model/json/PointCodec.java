@@ -1,8 +1,6 @@
 package io.grape.model.json;
 
 import io.grape.model.Bm25;
-import io.grape.model.Checks;
-import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
@@ -36,6 +34,11 @@ public final class PointCodec {
     public static PointId decodeId(JsonNode tree) {
         return id(Input.of(tree));
     }
+    /** Returns whether a name is that of the built-in model for {@link Vector.Text}. */
+    public static boolean isBm25(String model) {
+        return model.equalsIgnoreCase(BM25_MODEL) || model.equalsIgnoreCase("bm25");
+    }
+
     /** Encodes one vector. */
     public static JsonNode encodeVector(Vector vector) {
         return switch (vector) {
@@ -135,10 +138,8 @@ public final class PointCodec {
 
     private static Vector uncheckedVector(Input in) {
         if (in.has("model") || in.has("text")) {
-            String model = in.get("model").string();
-            if (!model.equalsIgnoreCase(BM25_MODEL) && !model.equalsIgnoreCase("bm25")) {
-                throw ModelException.badRequest("model " + Checks.quote(model) + " is not supported; use " + BM25_MODEL
-                        + " or compute the vector in the client");
+            if (!isBm25(in.get("model").string())) {
+                throw Documents.rejection(in);
             }
             return new Vector.Text(in.get("text").string(), in.get("options").or(Bm25.DEFAULT, TextCodec::bm25));
         }

@@ -13,6 +13,7 @@ import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.PayloadIndex;
+import io.grape.model.schema.RecordedModel;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.StrictMode;
@@ -46,8 +47,14 @@ public final class SchemaCodec {
             "id_tracker",
             "rescoring_strategy",
             StrictMode.OPTION);
-    static final List<String> VECTOR_OPTIONS =
-            List.of("hnsw_config", "quantization_config", "on_disk", "memory", "index", Bm25Tokens.OPTION);
+    static final List<String> VECTOR_OPTIONS = List.of(
+            "hnsw_config",
+            "quantization_config",
+            "on_disk",
+            "memory",
+            "index",
+            Bm25Tokens.OPTION,
+            RecordedModel.OPTION);
     static final List<String> INDEX_OPTIONS = List.of(
             "is_tenant",
             "is_principal",

@@ -12,6 +12,7 @@ import io.grape.model.filter.Filter;
 import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.PayloadIndex;
+import io.grape.model.schema.RecordedModel;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorSpec;
@@ -75,7 +76,11 @@ public final class RequiredVersion {
             case SchemaChange.AddVector add -> ofSpec(add.spec());
             case SchemaChange.CreateIndex create -> ofIndex(create.index());
             case SchemaChange.DropVector drop -> BASELINE;
-            case SchemaChange.ConfigureVector configure -> configure.options().has(Bm25Tokens.OPTION) ? V5 : BASELINE;
+            case SchemaChange.ConfigureVector configure ->
+                configure.options().has(Bm25Tokens.OPTION)
+                                || configure.options().has(RecordedModel.OPTION)
+                        ? V5
+                        : BASELINE;
             case SchemaChange.DropIndex drop -> BASELINE;
             case SchemaChange.SetExpiry set -> BASELINE;
             case SchemaChange.SetDefaultEf set -> BASELINE;
@@ -176,7 +181,7 @@ public final class RequiredVersion {
         };
         boolean choosesNewTokens =
                 spec.options().has(Bm25Tokens.OPTION) && !Bm25Tokens.LEGACY.isChosenBy(spec.options());
-        return choosesNewTokens ? V5 : max(kind, max(metric, datatype));
+        return choosesNewTokens || spec.options().has(RecordedModel.OPTION) ? V5 : max(kind, max(metric, datatype));
     }
 
     private static int ofIndex(PayloadIndex index) {

@@ -13,7 +13,8 @@ import tools.jackson.databind.node.ObjectNode;
  * @param metric distance metric; always {@code DOT} for a sparse vector
  * @param datatype storage type; always {@code FLOAT32} for a sparse vector
  * @param idf whether the weights of a sparse query are multiplied by their inverse document frequency
- * @param options Qdrant tuning options, which are stored and reported but have no effect, and {@link Bm25Tokens#OPTION}
+ * @param options Qdrant tuning options, which are stored and reported but have no effect, {@link Bm25Tokens#OPTION} and
+ *     {@link RecordedModel#OPTION}
  */
 public record VectorSpec(Kind kind, int dimension, Metric metric, Datatype datatype, boolean idf, ObjectNode options) {
     /** The shape of a vector's values. */

@@ -12,6 +12,8 @@ import io.grape.ingest.format.InputFormat;
 import io.grape.ingest.format.ReadOptions;
 import io.grape.mapping.MappingOptions;
 import io.grape.model.ModelException;
+import io.grape.model.Vector;
+import io.grape.model.json.PointCodec;
 import io.grape.model.key.ShardKey;
 import io.grape.model.schema.Metric;
 import java.io.Console;
@@ -45,12 +47,14 @@ import tools.jackson.core.JsonGenerator;
             "Imports vectors from a file into a collection.",
             "Reads Parquet, CSV, TSV, JSON, JSONL, npy, npz, HDF5, FAISS, fvecs, fbin, GloVe and related formats.",
             "The id and the vectors are inferred, and all other columns become the payload.",
+            "With --text-column and --model, the node computes the vectors from a text.",
             "If an import is interrupted, run the same command again to resume it "
                     + "without losing or duplicating rows."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  grape ingest parts/ --dry-run",
+            "  grape ingest notes.csv -c notes --create --text-column text --model minilm",
             "  grape ingest words.npy --collection words --create --metric cosine",
             "  grape ingest words.npy --collection words --resume --max-search-p99 2ms"
         })
@@ -114,6 +118,19 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
                         + "Repeat for named vectors. Default: inferred")
         private List<String> vectorColumns = new ArrayList<>();
 
+        @Option(
+                names = "--text-column",
+                paramLabel = "NAME",
+                description = "Column whose text each --model embeds. It stays in the payload")
+        private @Nullable String textColumn;
+
+        @Option(
+                names = "--model",
+                paramLabel = "[VECTOR=]MODEL",
+                description = "An embedding model of the node, or bm25, and the vector that it fills; may be repeated. "
+                        + "Default vector: the unnamed one, or 'bm25'")
+        private List<String> models = new ArrayList<>();
+
         @Option(names = "--drop-column", paramLabel = "NAME", description = "Column to leave out; may be repeated")
         private List<String> droppedColumns = new ArrayList<>();
 
@@ -161,7 +178,13 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
             return new ReadOptions(
                     format,
                     new MappingOptions(
-                            idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns, shardKeyColumn),
+                            idColumn,
+                            generateIds,
+                            vectorColumns,
+                            payloadColumn,
+                            droppedColumns,
+                            shardKeyColumn,
+                            textColumn),
                     dataset,
                     header,
                     firstId,
@@ -299,6 +322,12 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
         }
         if (runOptions.resume || runOptions.restart) {
             prepared.resume(runOptions.resume ? Import.Resume.REQUIRED : Import.Resume.NEVER);
+        }
+        for (String option : input.models) {
+            int equals = option.indexOf('=');
+            String model = option.substring(equals + 1);
+            String usualVector = PointCodec.isBm25(model) ? "bm25" : Vector.DEFAULT_NAME;
+            prepared.embed(equals < 0 ? usualVector : option.substring(0, equals), model);
         }
         return prepared.create(create)
                 .metric(metric)

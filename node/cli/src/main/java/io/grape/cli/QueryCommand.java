@@ -2,6 +2,9 @@ package io.grape.cli;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
+import io.grape.client.TextEmbedder;
+import io.grape.model.filter.Filter;
+import io.grape.model.json.Documents;
 import io.grape.model.json.Input;
 import io.grape.model.json.QueryCodec;
 import io.grape.model.json.ReadCodec;
@@ -10,6 +13,7 @@ import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -55,16 +59,24 @@ final class QueryCommand extends PointsCommand {
     @Override
     public Integer call() {
         JsonNode body = JsonArguments.one("query", json, tree -> tree);
-        QueryRequest request =
-                ArgumentException.parsing("query", () -> decode(body)).where(filter.parse());
-        GroupsRequest grouped = GROUP_MEMBERS.stream().anyMatch(body::hasNonNull)
-                ? ArgumentException.parsing("query", () -> ReadCodec.decodeGroups(body, request))
-                : null;
-        OptionRules.of(spec).noEffectIf(grouped != null, "with group_by", "--explain");
-        shardKeys.requireSame(request.shardKey());
+        Documents documents = ArgumentException.parsing("query", () -> Documents.ofQuery(body));
+        Filter condition = filter.parse();
+        QueryRequest draft =
+                ArgumentException.parsing("query", () -> decode(body)).where(condition);
+        boolean isGrouped = grouping(body, draft) != null;
+        OptionRules.of(spec).noEffectIf(isGrouped, "with group_by", "--explain");
+        shardKeys.requireSame(draft.shardKey());
         ResultPrinter printer = printer();
         try (GrapeClient client = options.connect()) {
             CollectionClient collection = consistency.open(client, name, shardKeys);
+            QueryRequest request = draft;
+            if (!documents.groups().isEmpty()) {
+                TextEmbedder embedder = collection.embedder();
+                embedder.fill(documents);
+                collection = embedder.collection();
+                request = decode(body).where(condition);
+            }
+            GroupsRequest grouped = grouping(body, request);
             if (grouped == null) {
                 printer.hits(request, collection.query(request), explain);
             } else {
@@ -72,6 +84,12 @@ final class QueryCommand extends PointsCommand {
             }
         }
         return ExitCode.OK;
+    }
+
+    private static @Nullable GroupsRequest grouping(JsonNode body, QueryRequest request) {
+        return GROUP_MEMBERS.stream().anyMatch(body::hasNonNull)
+                ? ArgumentException.parsing("query", () -> ReadCodec.decodeGroups(body, request))
+                : null;
     }
 
     private static QueryRequest decode(JsonNode body) {

@@ -17,6 +17,7 @@ import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.RecordedModel;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import java.util.List;
@@ -61,8 +62,14 @@ final class SearchCommand extends PointsCommand {
             names = "--using",
             paramLabel = "NAME",
             description = "Named vector to search, or for --text a field whose text index has scoring. "
-                    + "Default: the unnamed vector; for --text the only sparse vector, or else the only such field")
+                    + "Default: the unnamed vector; for --text the only vector with an embedding model, "
+                    + "or else the only sparse vector, or else the only such field")
     private @Nullable String using;
+
+    @Option(
+            names = "--model",
+            description = "Embedding model of the node for --text. Default: the one that the vector has recorded")
+    private @Nullable String model;
 
     @Option(
             names = "--text-options",
@@ -125,7 +132,7 @@ final class SearchCommand extends PointsCommand {
                 description = "Use the vector of this stored point as the query (integer, UUID or text id)")
         private @Nullable PointId id;
 
-        @Option(names = "--text", description = "Keywords to rank by with BM25")
+        @Option(names = "--text", description = "Text to embed, or keywords to rank by with BM25")
         private @Nullable String text;
     }
 
@@ -134,7 +141,7 @@ final class SearchCommand extends PointsCommand {
         OptionRules rules = OptionRules.of(spec)
                 .excludes("--exact", "--ef")
                 .notNegative("--offset", "--ef")
-                .noEffectIf(target.text == null, "without --text", "--text-options")
+                .noEffectIf(target.text == null, "without --text", "--text-options", "--model")
                 .noEffectIf(minScore != null && minScore.isNaN(), "when it is NaN", "--min-score");
         if (k < 1) {
             throw new GrapeException(ErrorCode.INVALID_K, "-k is " + k + ", but must be at least 1");
@@ -142,7 +149,11 @@ final class SearchCommand extends PointsCommand {
         Filter condition = condition();
         PointFormat format = projection.format();
         try (GrapeClient client = options.connect()) {
-            CollectionClient collection = consistency.open(client, name, shardKeys);
+            CollectionClient named = consistency.open(client, name, shardKeys);
+            // An alias must not move to a collection with another model between the steps of the search.
+            boolean mayEmbed = target.text != null
+                    && !modelledVectors(named.info().schema()).isEmpty();
+            CollectionClient collection = mayEmbed ? named.embedder().collection() : named;
             QueryRequest ranking = ranking(collection, rules);
             if (ranking == null) {
                 return ExitCode.CHECK_FAILED;
@@ -176,26 +187,51 @@ final class SearchCommand extends PointsCommand {
         if (target.text != null
                 && schema.findColumn(source) == null
                 && !scoringFields(schema).isEmpty()) {
-            rules.noEffectIf(true, "on a text index", "--ef", "--text-options");
+            rules.noEffectIf(true, "on a text index", "--ef", "--text-options", "--model");
             return QueryRequest.fullText(source, target.text);
         }
         VectorColumn column = schema.column(source);
         rules.noEffectIf(column.spec().kind() != VectorSpec.Kind.DENSE, "on sparse and multi-vectors", "--ef");
+        if (target.text != null && (model != null || column.spec().kind() != VectorSpec.Kind.SPARSE)) {
+            rules.noEffectIf(true, "with an embedding model", "--text-options");
+            return QueryRequest.nearest(collection.embedder().query(source, modelOf(column), target.text))
+                    .using(source);
+        }
         Vector vector = queryVector(collection, source);
         return vector == null ? null : QueryRequest.nearest(vector).using(source);
     }
 
+    private String modelOf(VectorColumn column) {
+        String chosen = model != null ? model : RecordedModel.name(RecordedModel.of(column.spec()));
+        if (chosen.isEmpty()) {
+            throw new ArgumentException(
+                    "vector '" + column.name() + "' has no recorded embedding model; give one with --model");
+        }
+        return chosen;
+    }
+
+    /** Returns the dense vectors for which a model is known. */
+    private List<String> modelledVectors(CollectionSchema schema) {
+        return schema.columns().stream()
+                .filter(column -> column.spec().kind() != VectorSpec.Kind.SPARSE)
+                .filter(column ->
+                        model != null || !RecordedModel.of(column.spec()).isEmpty())
+                .map(VectorColumn::name)
+                .toList();
+    }
+
     private String textSource(CollectionSchema schema) {
+        List<String> modelled = textOptions == null ? modelledVectors(schema) : List.of();
         List<String> sparse = schema.columns().stream()
                 .filter(column -> column.spec().kind() == VectorSpec.Kind.SPARSE)
                 .map(VectorColumn::name)
                 .toList();
-        List<String> sources = sparse.isEmpty() ? scoringFields(schema) : sparse;
+        List<String> sources = !modelled.isEmpty() ? modelled : !sparse.isEmpty() ? sparse : scoringFields(schema);
         if (sources.size() != 1) {
             throw new ArgumentException(
                     "--text needs one sparse vector or text index with scoring, but collection '" + name + "' has "
                             + (sources.isEmpty()
-                                    ? "none; add one with 'grape collection alter -c NAME --vector words=bm25'"
+                                    ? "none; give --model for a dense vector, or add one with 'grape collection alter -c NAME --vector words=bm25'"
                                     : sources + "; choose one with --using"));
         }
         return sources.getFirst();

@@ -229,6 +229,8 @@ abstract class ScopeIsolationTest {
                         r.exportPinnedRows(theirs, range, 1, 1, new byte[0]).toGroup(1));
             case IMPORT_ROWS -> List.of(r -> r.importRows(theirs, rows).toGroup(1));
             case CHANGE_PIN -> List.of(r -> r.changePin(1, PinAction.HOLD).toGroup(1));
+            case EMBED -> List.of(r -> r.embed(theirs.id(), 1, false, List.of("text"), "model", ""));
+            case RECORD_MODEL -> List.of(r -> r.recordModel(theirs, "", "model"));
             case RECORD_BACKUP -> List.of(ClientRequest::recordBackup);
             case READ_CHANGES ->
                 List.of(r -> r.readChanges(new Position(0, 1), 1 << 16).toGroup(0));

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -86,6 +87,12 @@ public final class TestCluster implements AutoCloseable {
 
     /** Like the other overloads, with the {@code limits} section of the configuration. */
     public static TestCluster start(Path directory, int size, int replicas, boolean secured, String limits) {
+        return start(directory, size, replicas, secured, _ -> "limits: " + limits);
+    }
+
+    /** Like the other overloads, with further sections of the configuration by node id. */
+    public static TestCluster start(
+            Path directory, int size, int replicas, boolean secured, IntFunction<String> sections) {
         TestCluster cluster = new TestCluster();
         try {
             Path keysFile = secured ? cluster.createKeys(directory.resolve("keys")) : null;
@@ -103,8 +110,8 @@ public final class TestCluster implements AutoCloseable {
         journal: {segment-mib: 16}
         sync: {policy: none}
         http: {enabled: false}
-        limits: %s
-        """.formatted(id, members, replicas, directory.resolve("data" + id), limits)
+        %s
+        """.formatted(id, members, replicas, directory.resolve("data" + id), sections.apply(id))
                                 + (secured
                                         ? "security: {keys-file: '"
                                                 + Files.createSymbolicLink(directory.resolve("keys" + id), keysFile)

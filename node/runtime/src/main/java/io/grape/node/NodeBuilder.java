@@ -34,6 +34,7 @@ import io.grape.server.ClusterIdFilter;
 import io.grape.server.EndpointAnnouncer;
 import io.grape.server.PeerDiscovery;
 import io.grape.server.PeerLink;
+import io.grape.server.embedding.EmbeddingEndpoint;
 import io.grape.server.ingress.InboundAgent;
 import io.grape.server.ingress.LocalReads;
 import io.grape.server.metrics.ForegroundLatency;
@@ -228,7 +229,10 @@ final class NodeBuilder {
                         environment.wallClock(),
                         telemetry.budget(),
                         ResidentMemory.ofProcess()::usedPercent,
-                        workload.pressure())));
+                        workload.pressure()),
+                config.operation().embeddingModels().stream()
+                        .map(model -> register(EmbeddingEndpoint.open(model)))
+                        .toList()));
         link.setHandlers(agents.ingress()::onChunk, agents.endpoints());
         addresses.announceTo(agents.monitoring().monitor().peers()::suspected);
         return new Assembled(node, agents, link, syncAgents, threads);

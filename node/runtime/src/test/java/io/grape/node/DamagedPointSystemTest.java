@@ -262,7 +262,7 @@ class DamagedPointSystemTest {
 
     private static OperationSettings withoutScrub(OperationSettings settings) {
         return new OperationSettings(
-                settings.http(), settings.security(), settings.balance(), settings.threads(), 0, 0);
+                settings.http(), settings.security(), settings.balance(), settings.threads(), 0, 0, List.of());
     }
 
     private CollectionClient create(String name) {

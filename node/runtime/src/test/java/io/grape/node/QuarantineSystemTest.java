@@ -274,7 +274,8 @@ class QuarantineSystemTest {
                 BalanceSettings.defaults(),
                 new ThreadSettings(ThreadSettings.embedded().mode(), 0, 2),
                 scrubMibPerSecond,
-                0);
+                0,
+                List.of());
         TestNodes nodes = new TestNodes(
                 directory,
                 new CheckpointSettings(1_000, 1, 0, 256),

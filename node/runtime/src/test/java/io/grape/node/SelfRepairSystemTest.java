@@ -275,6 +275,7 @@ class SelfRepairSystemTest {
                                 new BalanceSettings(false, 64, 1),
                                 ThreadSettings.embedded(),
                                 8,
-                                0))));
+                                0,
+                                List.of()))));
     }
 }

@@ -8,7 +8,7 @@ package io.grape.shards.load;
  * @param shortTerm rates averaged over about ten seconds
  * @param longTerm rates averaged over about five minutes, used for planning
  * @param rows live points at the last count
- * @param deletedRows deleted or overwritten rows awaiting compaction at the last count
+ * @param deletedRows deleted or overwritten rows awaiting compaction, and those of dropped collections, at the last count
  * @param storedBytes size of vectors and payloads at the last count
  */
 public record ShardLoad(

@@ -118,7 +118,8 @@ final class NodeProcess {
                 () -> 0, // A simulated thread does not park.
                 Runnable::run,
                 random.nextLong(1, Long.MAX_VALUE),
-                NodeResources.unlimited(environment.clock(), environment.wallClock())));
+                NodeResources.unlimited(environment.clock(), environment.wallClock()),
+                List.of()));
         migrationBugs = new MigrationBugInjector(node.groups(), ring, defect);
         maintenance = JournalMaintenance.of(journal, pipeline.table());
         // Without the registrar, the cluster would stay at the initial feature version.

@@ -137,6 +137,7 @@ final class FileIngest {
                 source.resume(initialCheckpoint.rows(), cursor);
                 lastProgressNs = System.nanoTime();
                 long rows = readAndSend(source, rejects);
+                lastProgressNs = System.nanoTime(); // Embedding the last batch may have taken long.
                 awaitAll(source, rejects);
                 rejects.flush();
                 IngestResult result = result(rows, rejects, searchProbe);

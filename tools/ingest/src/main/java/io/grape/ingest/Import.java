@@ -1,6 +1,8 @@
 package io.grape.ingest;
 
 import io.grape.client.ClientConfig;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.format.ReadOptions;
 import io.grape.ingest.format.RowSource;
 import io.grape.mapping.Ids;
@@ -13,6 +15,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +38,7 @@ public final class Import {
     private final String collection;
     private boolean create;
     private @Nullable Metric metric;
+    private final Map<String, String> modelByVector = new TreeMap<>();
     private int batch = DEFAULT_BATCH;
     private int inFlight = DEFAULT_IN_FLIGHT;
     private double maxRate = Double.POSITIVE_INFINITY;
@@ -96,6 +101,16 @@ public final class Import {
     /** Sets the metric that the collection must have. By default, a new one has the file's metric, or cosine. */
     public Import metric(@Nullable Metric value) {
         metric = value;
+        return this;
+    }
+
+    /** Fills a named vector from the text column, with {@code bm25} or an embedding model of the node. */
+    public Import embed(String vector, String model) {
+        if (modelByVector.put(vector, model) != null) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "two models fill the same vector; name each with --model VECTOR=MODEL");
+        }
         return this;
     }
 
@@ -173,7 +188,8 @@ public final class Import {
         Path rejects = rejectsFile != null ? rejectsFile : files.stateFile("." + collection + ".rejects.jsonl");
         var settings =
                 new IngestSettings(inFlight, maxRate, maxSearchP99, stallTimeout, CHECKPOINT_INTERVAL, state, rejects);
-        var request = new IngestRun.Request(files.inputs(), collection, create, metric, batch, resume);
+        var request = new IngestRun.Request(
+                files.inputs(), collection, create, metric, new TreeMap<>(modelByVector), batch, resume);
         return new IngestRun(config.toBuilder().clientId(0).firstSequence(1).build(), request, settings).run(listener);
     }
 }

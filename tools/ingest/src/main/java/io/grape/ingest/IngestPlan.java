@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /**
  * The inputs that determine how files are parsed and batched. Equal plans produce identical batches.
@@ -15,11 +16,17 @@ import java.util.UUID;
  * @param inputs input files
  * @param firstIds number of the first row by file identity; rows without ids in other files get UUIDs
  * @param maxBatchPoints maximum points per write
+ * @param embedding adds the vectors of the texts to the rows
  */
-record IngestPlan(Inputs inputs, Map<UUID, Long> firstIds, int maxBatchPoints) implements RowPlan {
+record IngestPlan(Inputs inputs, Map<UUID, Long> firstIds, int maxBatchPoints, UnaryOperator<RowReader> embedding)
+        implements RowPlan {
+    IngestPlan(Inputs inputs, Map<UUID, Long> firstIds, int maxBatchPoints) {
+        this(inputs, firstIds, maxBatchPoints, rows -> rows);
+    }
+
     @Override
     public RowReader open() {
-        return inputs.open(firstIds);
+        return embedding.apply(inputs.open(firstIds));
     }
 
     /**
@@ -27,8 +34,10 @@ record IngestPlan(Inputs inputs, Map<UUID, Long> firstIds, int maxBatchPoints) i
      *
      * @param collectionId current collection id, included to detect a collection that was dropped and recreated
      */
-    String fingerprint(int collectionId) {
-        String options = inputs.options().toString();
+    String fingerprint(int collectionId, Map<String, String> modelByVector) {
+        // Without a text column, the digest stays that of release 0.4.0, whose imports can be resumed.
+        String options = inputs.options().toString().replace(", textColumn=null", "")
+                + (modelByVector.isEmpty() ? "" : modelByVector);
         ShardKey key = inputs.options().shardKey();
         if (key != null) {
             // The text form abbreviates a long key.

@@ -9,6 +9,8 @@ import io.grape.ingest.Import.Resume;
 import io.grape.ingest.format.Inputs;
 import io.grape.mapping.Suggestions;
 import io.grape.mapping.VectorField;
+import io.grape.model.Vector;
+import io.grape.model.json.PointCodec;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.Sharding;
@@ -56,6 +58,7 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
      * @param collection destination collection name
      * @param create whether to create the collection if it is missing
      * @param metric metric that the collection must have, or null to accept any and create with cosine
+     * @param modelByVector the models that embed the text column
      * @param batchPoints maximum points per write
      * @param resume resume policy
      */
@@ -64,10 +67,20 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
             String collection,
             boolean create,
             @Nullable Metric metric,
+            Map<String, String> modelByVector,
             int batchPoints,
             Resume resume) {
-        /** Validates the batch size. */
+        /** Validates the batch size and the models. */
         Request {
+            if (modelByVector.isEmpty() != (inputs.options().columns().textColumn() == null)) {
+                throw new GrapeException(
+                        ErrorCode.INVALID_CONFIGURATION, "--text-column and --model need each other; give both");
+            }
+            if (inputs.vectors().stream().anyMatch(field -> modelByVector.containsKey(field.name()))) {
+                throw new GrapeException(
+                        ErrorCode.INVALID_CONFIGURATION,
+                        "a column and a model fill the same vector; name one with --model VECTOR=MODEL");
+            }
             if (batchPoints < 1) {
                 throw new GrapeException(
                         ErrorCode.INVALID_CONFIGURATION, "--batch must be at least 1, got " + batchPoints);
@@ -98,8 +111,17 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
         }
     }
 
-    private CollectionSchema initialSchema() {
+    private CollectionSchema initialSchema(GrapeClient client) {
         CollectionSchema schema = request.inputs().schema(request.metric());
+        Metric metric = Objects.requireNonNullElse(request.metric(), Metric.COSINE);
+        for (Map.Entry<String, String> entry : request.modelByVector().entrySet()) {
+            String model = entry.getValue();
+            schema = schema.withVector(
+                    entry.getKey(),
+                    PointCodec.isBm25(model)
+                            ? VectorSpec.bm25()
+                            : VectorSpec.dense(client.embeddingDimension(model), metric));
+        }
         DeferredSettings deferred = DeferredSettings.of(schema);
         return deferred.isEmpty() ? schema : DeferredSettings.omit(schema, MARKER, deferred.json());
     }
@@ -171,16 +193,29 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
             Destination destination, IngestLanes lanes, @Nullable IngestCheckpoint saved, ProgressListener progress)
             throws IOException {
         IngestCheckpoint resumable = saved;
-        if (resumable != null && !resumable.isCompatibleWith(lanes)) {
-            // The old sequence numbers are not valid for a different shard assignment.
+        Map<String, String> models = request.modelByVector();
+        if (resumable != null && (!resumable.isCompatibleWith(lanes) || !models.isEmpty())) {
+            // The old sequence numbers are not valid for a different shard assignment, or if a model refuses other
+            // texts.
             resumable = resumable.withNewClientId(UUID.randomUUID().getMostSignificantBits());
         }
         long clientId = resumable == null ? UUID.randomUUID().getMostSignificantBits() : resumable.clientId();
-        try (GrapeClient client = connect(config, clientId, settings, lanes)) {
+        // Recording a model is a write, for which the client of the batches has no sequence number.
+        ClientConfig forTexts =
+                config.toBuilder().requestTimeout(settings.stallTimeout()).build();
+        try (GrapeClient client = connect(config, clientId, settings, lanes);
+                GrapeClient texts = models.isEmpty() ? null : GrapeClient.connect(forTexts)) {
             CollectionInfo collection = destination.collection();
             IngestPlan plan = new IngestPlan(
-                    request.inputs(), destination.firstIds(), Math.min(request.batchPoints(), client.maxBatchPoints()));
-            IngestCheckpoint checkpoint = initialCheckpoint(resumable, plan.fingerprint(collection.id()), clientId)
+                    request.inputs(),
+                    destination.firstIds(),
+                    Math.min(request.batchPoints(), client.maxBatchPoints()),
+                    rows -> texts == null
+                            ? rows
+                            : new EmbeddingReader(
+                                    rows, texts.collection(collection).embedder(), models, settings.stallTimeout()));
+            IngestCheckpoint checkpoint = initialCheckpoint(
+                            resumable, plan.fingerprint(collection.id(), models), clientId)
                     .withLanes(lanes);
             checkpoint.save(settings.checkpoint());
             return new FileIngest(client, collection, plan, settings, progress, checkpoint, lanes).run();
@@ -217,7 +252,9 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
      */
     private Destination prepare(@Nullable IngestCheckpoint saved, ProgressListener progress) throws IOException {
         Inputs inputs = request.inputs();
-        if (settings.maxSearchP99() != null && inputs.schema(null).denseDefault() == null) {
+        if (settings.maxSearchP99() != null
+                && inputs.schema(null).denseDefault() == null
+                && !request.modelByVector().containsKey(Vector.DEFAULT_NAME)) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     "--max-search-p99 has no effect without a dense default vector; use --max-rate");
@@ -227,10 +264,11 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
                     .anyMatch(info -> info.name().equals(request.collection())
                             || info.aliases().contains(request.collection()));
             CollectionInfo collection = request.create() && !exists
-                    ? client.createCollection(request.collection(), initialSchema())
+                    ? client.createCollection(request.collection(), initialSchema(client))
                             .info()
                     : client.fixedCollection(request.collection()).info();
             inputs.vectors().forEach(field -> requireVector(field, collection));
+            request.modelByVector().forEach((vector, model) -> requireEmbedded(vector, model, collection));
             requireSharding(collection);
             Map<UUID, Long> firstIds = new RowNumbering(client.collection(collection), inputs).firstIds(saved);
             client.collection(collection).createShardKeys(inputs.emptyKeys());
@@ -273,20 +311,34 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
                     ErrorCode.INVALID_CONFIGURATION,
                     "collection '" + collection.name() + "' has no " + field.describe() + remedy(field, collection));
         }
-        Metric metric = request.metric();
-        if (!isSparse && metric != null && metric != column.spec().metric()) {
-            throw new GrapeException(
-                    ErrorCode.COLLECTION_EXISTS,
-                    "collection '" + collection.name() + "' already exists with metric "
-                            + column.spec().metric().name().toLowerCase(Locale.ROOT) + ", but --metric is "
-                            + metric.name().toLowerCase(Locale.ROOT) + "; remove --metric or use another collection");
-        }
+        requireMetric(column, collection);
         if (!isSparse && field.dimension() != column.spec().dimension()) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
                     "column '" + field.source() + "' has " + field.dimension() + " dimensions, but collection '"
                             + collection.name() + "' expects " + column.spec().dimension()
                             + "; check that the same embedding model is used for the whole collection");
+        }
+    }
+
+    private void requireEmbedded(String vector, String model, CollectionInfo collection) {
+        VectorColumn column = collection.schema().column(vector);
+        if (PointCodec.isBm25(model)) {
+            column.check("--model " + model, Vector.text(""));
+        }
+        requireMetric(column, collection);
+    }
+
+    private void requireMetric(VectorColumn column, CollectionInfo collection) {
+        Metric metric = request.metric();
+        if (column.spec().kind() != VectorSpec.Kind.SPARSE
+                && metric != null
+                && metric != column.spec().metric()) {
+            throw new GrapeException(
+                    ErrorCode.COLLECTION_EXISTS,
+                    "collection '" + collection.name() + "' already exists with metric "
+                            + column.spec().metric().name().toLowerCase(Locale.ROOT) + ", but --metric is "
+                            + metric.name().toLowerCase(Locale.ROOT) + "; remove --metric or use another collection");
         }
     }
 

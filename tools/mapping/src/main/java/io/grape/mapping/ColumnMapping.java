@@ -15,6 +15,7 @@ public final class ColumnMapping {
     private final List<String> columns;
     private final @Nullable String idColumn;
     private final @Nullable String shardKeyColumn;
+    private final @Nullable String textColumn;
     private final List<VectorField> vectors;
     private final String payloadColumn;
     private final List<String> dropped;
@@ -26,6 +27,7 @@ public final class ColumnMapping {
             List<String> columns,
             @Nullable String idColumn,
             @Nullable String shardKeyColumn,
+            @Nullable String textColumn,
             List<VectorField> vectors,
             String payloadColumn,
             List<String> dropped,
@@ -33,6 +35,7 @@ public final class ColumnMapping {
         this.columns = columns;
         this.idColumn = idColumn;
         this.shardKeyColumn = shardKeyColumn;
+        this.textColumn = textColumn;
         this.vectors = vectors;
         this.payloadColumn = payloadColumn;
         this.dropped = dropped;
@@ -75,6 +78,24 @@ public final class ColumnMapping {
             throw new MappingException("shard key column '" + shardKeyColumn + "' is null or missing");
         }
         return KeyValues.of(value);
+    }
+
+    /**
+     * Returns a row's text to embed, or an empty string if there is no such column. The text also stays in the payload.
+     *
+     * @throws MappingException if the text is missing or blank
+     */
+    public String text(Map<String, @Nullable Object> row) {
+        if (textColumn == null) {
+            return "";
+        }
+        // In a CSV file, a title such as 1984 is read as a number.
+        Object value = row.get(textColumn);
+        if (!(value instanceof String || value instanceof Number || value instanceof Boolean)
+                || value.toString().isBlank()) {
+            throw new MappingException("text column '" + textColumn + "' is missing, blank or not a text");
+        }
+        return value.toString();
     }
 
     /** Returns the column whose members become top-level payload fields. It need not exist. */
@@ -166,6 +187,9 @@ public final class ColumnMapping {
         lines.add("id       " + (idColumn == null ? "generated" : label(idColumn)));
         if (shardKeyColumn != null) {
             lines.add("key      " + label(shardKeyColumn));
+        }
+        if (textColumn != null) {
+            lines.add("text     " + label(textColumn));
         }
         vectors.forEach(vector -> lines.add("vector   " + vector.source() + " -> " + vector.describe()));
         List<String> rest = columns.stream()

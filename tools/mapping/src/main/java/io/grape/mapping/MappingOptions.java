@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param payloadColumn column whose members become top-level payload fields, or null for {@code payload}
  * @param droppedColumns columns that are not imported
  * @param shardKeyColumn column that holds the shard key of each row, or null
+ * @param textColumn column that holds a text to embed, or null; with one, no vectors are inferred
  */
 public record MappingOptions(
         @Nullable String idColumn,
@@ -19,22 +20,24 @@ public record MappingOptions(
         List<String> vectorColumns,
         @Nullable String payloadColumn,
         List<String> droppedColumns,
-        @Nullable String shardKeyColumn) {
+        @Nullable String shardKeyColumn,
+        @Nullable String textColumn) {
     /** Infers everything. */
     public static final MappingOptions DEFAULTS = new MappingOptions(null, false, List.of(), null, List.of());
 
-    /** Creates options without a shard key column. */
+    /** Creates options without a shard key column or a text column. */
     public MappingOptions(
             @Nullable String idColumn,
             boolean generateIds,
             List<String> vectorColumns,
             @Nullable String payloadColumn,
             List<String> droppedColumns) {
-        this(idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns, null);
+        this(idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns, null, null);
     }
 
     /** Returns a copy with the given shard key column. */
     public MappingOptions shardKeyColumn(@Nullable String column) {
-        return new MappingOptions(idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns, column);
+        return new MappingOptions(
+                idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns, column, textColumn);
     }
 }

@@ -69,6 +69,7 @@ public final class SchemaInference {
         free.removeIf(column -> column.equals(id)
                 || isIdName(column)
                 || INDEX_NAME.matcher(column).matches());
+        String text = options.textColumn() == null ? null : resolve("--text-column", options.textColumn());
         List<VectorField> vectors;
         if (!options.vectorColumns().isEmpty()) {
             vectors = options.vectorColumns().stream()
@@ -79,12 +80,13 @@ public final class SchemaInference {
                     .filter(field -> !dropped.contains(field.path().get(0)))
                     .toList();
         } else {
-            vectors = new VectorFinder(sample).find(free);
+            vectors = text != null ? List.of() : new VectorFinder(sample).find(free);
         }
         if (vectors.stream().map(VectorField::name).distinct().count() < vectors.size()) {
             throw new MappingException("two vectors have the same name; name each with --vector-column NAME=COLUMN");
         }
-        return new ColumnMapping(columns, id, keyColumn, vectors, payload, dropped, declared != null);
+        return new ColumnMapping(
+                columns, id, keyColumn, text, vectors, payload, dropped, declared != null || text != null);
     }
 
     private @Nullable String findId(List<String> free) {

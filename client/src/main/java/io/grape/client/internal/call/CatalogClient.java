@@ -187,6 +187,10 @@ public final class CatalogClient {
         return commit(router.request().alterCollection(info, changes), () -> refresh(info));
     }
 
+    public void recordModel(CollectionInfo info, String vector, String identity) {
+        commit(router.request().recordModel(info, vector, identity), () -> refresh(info));
+    }
+
     public void updateAliases(List<AliasAction> actions) {
         actions.forEach(SchemaRules::check);
         commit(router.request().updateAliases(actions), () -> awaitPropagation(""));

@@ -73,7 +73,7 @@ public final class CollectionBinding {
     }
 
     /** Like {@link #refresh}, but needs no data group and gives no counts if the collection has shard keys. */
-    private CollectionInfo refreshDefinition() {
+    public CollectionInfo refreshDefinition() {
         CollectionInfo old = cached;
         if (old.schema().sharding() == Sharding.BY_ID) {
             return refresh();

@@ -23,6 +23,7 @@ import io.grape.codecs.sbe.ChangePlacementEncoder;
 import io.grape.codecs.sbe.CompactCollectionEncoder;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
 import io.grape.codecs.sbe.DropCollectionEncoder;
+import io.grape.codecs.sbe.EmbedEncoder;
 import io.grape.codecs.sbe.ExportPinnedRowsEncoder;
 import io.grape.codecs.sbe.ExportRowsEncoder;
 import io.grape.codecs.sbe.ImportRowsEncoder;
@@ -41,6 +42,7 @@ import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.codecs.sbe.RebalanceRequestEncoder;
 import io.grape.codecs.sbe.RebuildCollectionEncoder;
 import io.grape.codecs.sbe.RecordBackupEncoder;
+import io.grape.codecs.sbe.RecordModelEncoder;
 import io.grape.codecs.sbe.RenameCollectionEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
 import io.grape.codecs.sbe.UndropCollectionEncoder;
@@ -237,6 +239,23 @@ public final class ClientRequest {
         return finishEncoding(
                         encoder.changes(CatalogCodec.encodeChanges(changes)).limit())
                 .inCollection(collection);
+    }
+
+    /** Addresses the first node of the client. A collection id and a dimension of 0 try the model. */
+    public ClientRequest embed(
+            int collectionId, int dimension, boolean isStored, List<String> texts, String model, String recorded) {
+        var encoder = new EmbedEncoder().wrapAndApplyHeader(buffer, 0, header);
+        var entries = encoder.collectionId(collectionId)
+                .dimension(dimension)
+                .isStored(flag(isStored))
+                .textsCount(texts.size());
+        texts.forEach(text -> entries.next().text(text));
+        return finishEncoding(encoder.model(model).recorded(recorded).limit()).toNode(RequestSlot.ANY_NODE);
+    }
+
+    public ClientRequest recordModel(CollectionInfo collection, String vector, String identity) {
+        var encoder = new RecordModelEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return finishEncoding(encoder.vector(vector).identity(identity).limit()).inCollection(collection);
     }
 
     public ClientRequest updateAliases(List<AliasAction> actions) {

@@ -9,6 +9,7 @@ import io.grape.client.collection.WriteResult;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CollectionsReplyDecoder;
+import io.grape.codecs.sbe.EmbedReplyDecoder;
 import io.grape.codecs.sbe.JoinReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PlacementReplyDecoder;
@@ -24,6 +25,8 @@ import io.grape.shards.health.ProblemCodec;
 import io.grape.shards.rebalance.MoveState;
 import io.grape.shards.rebalance.RebalanceState;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.FloatBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -232,6 +235,23 @@ public final class ReplyDecoder {
             case 4 -> ReplicaPlacement.Phase.LOST;
             default -> ReplicaPlacement.Phase.UNKNOWN;
         };
+    }
+
+    /** Vectors, and the identity of the model that computed them. */
+    public record Embedded(String identity, List<float[]> vectors) {}
+
+    public static Embedded embedded(DirectBuffer buffer, int offset, List<Position> positions) {
+        var reply = new EmbedReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        String identity = reply.identity();
+        byte[] bytes = new byte[reply.vectorsLength()];
+        reply.getVectors(bytes, 0, bytes.length);
+        FloatBuffer components =
+                ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer();
+        float[][] vectors = new float[components.remaining() / reply.dimension()][reply.dimension()];
+        for (float[] vector : vectors) {
+            components.get(vector);
+        }
+        return new Embedded(identity, List.of(vectors));
     }
 
     public static String joined(DirectBuffer buffer, int offset, List<Position> positions) {

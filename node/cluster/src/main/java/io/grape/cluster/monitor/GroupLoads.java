@@ -192,8 +192,8 @@ final class GroupLoads {
                         longRate(shard, LoadMetric.WRITES),
                         longRate(shard, LoadMetric.BYTES),
                         longRate(shard, LoadMetric.CPU_NS)),
-                rowCount(rowCounts, shardContents, shard),
-                rowCounts.deleted(shard),
+                rowCount(rowCounts, shardContents, shard) - rowCounts.dropped(shard),
+                rowCounts.deleted(shard) + rowCounts.dropped(shard),
                 bytesPerRow == 0
                         ? shardContents.bytes(shard)
                         : bytesPerRow * rowCount(rowCounts, shardContents, shard));

@@ -3,7 +3,9 @@ package io.grape.gateway.admin;
 import io.grape.client.CollectionClient;
 import io.grape.client.collection.QueryResult;
 import io.grape.gateway.core.Access;
+import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.ApiException;
+import io.grape.gateway.core.CollectionCall;
 import io.grape.gateway.core.Host;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.http.Call;
@@ -141,8 +143,19 @@ public final class AdminRoutes {
     }
 
     private static JsonNode explain(Call call) {
-        QueryRequest request = QueryCodec.decode(call.body());
-        CollectionClient collection = collection(call);
+        CollectionCall target = new CollectionCall() {
+            @Override
+            protected CollectionClient open() {
+                return AdminRoutes.collection(call);
+            }
+
+            @Override
+            protected Admission.Permit permit() {
+                return call.permit();
+            }
+        };
+        QueryRequest request = target.decodeQuery(call.body(), QueryCodec::decode);
+        CollectionClient collection = target.collection();
         call.reserve(Operations.resultBytes(collection, request.limit(), request.withPayload(), request.withVectors()));
         double startSeconds = call.elapsedSeconds();
         QueryResult result = collection.query(request);

@@ -4,6 +4,7 @@ import io.grape.client.collection.CollectionInfo;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.RecordedModel;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
@@ -24,10 +25,16 @@ record CollectionSummary(
         List<String> automaticIndexes,
         String expiryField,
         ObjectNode strictMode) {
-    record Vector(String name, VectorSpec.Kind kind, int dimension, Metric metric, Datatype datatype) {
+    record Vector(String name, VectorSpec.Kind kind, int dimension, Metric metric, Datatype datatype, String model) {
         static Vector of(VectorColumn column) {
             VectorSpec spec = column.spec();
-            return new Vector(column.name(), spec.kind(), spec.dimension(), spec.metric(), spec.datatype());
+            return new Vector(
+                    column.name(),
+                    spec.kind(),
+                    spec.dimension(),
+                    spec.metric(),
+                    spec.datatype(),
+                    RecordedModel.of(spec));
         }
     }
 

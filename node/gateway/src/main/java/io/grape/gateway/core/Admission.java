@@ -5,6 +5,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the number of executing requests and their estimated heap use. Every request takes at least an equal share
@@ -21,6 +22,9 @@ public final class Admission {
     /** Reads leave one place in this many to other requests. */
     private static final int RESERVED_PLACE_INTERVAL = 16;
 
+    /** Leaves most of the client's request slots to other requests. */
+    private static final int MAX_REQUESTS_ASIDE = 128;
+
     private final LoadShedder shedder = new LoadShedder(MAX_STANDING_DELAY_NS);
     private final AtomicInteger waitingReads = new AtomicInteger();
     private final LongSupplier nanoClock;
@@ -28,6 +32,8 @@ public final class Admission {
     private final Semaphore freeKib;
     private final Semaphore freeWriteKib;
     private final Semaphore freeReadPlaces;
+    private final Semaphore freeAsideKib;
+    private final int totalAsideKib;
     private final int totalWriteKib;
     private final int totalKib;
     private final int minKib;
@@ -43,6 +49,8 @@ public final class Admission {
         totalWriteKib = Math.max(minKib, totalKib / 2);
         freeWriteKib = new Semaphore(totalWriteKib, true);
         freeReadPlaces = new Semaphore(limits.maxRequests() - limits.maxRequests() / RESERVED_PLACE_INTERVAL, true);
+        totalAsideKib = Math.max(MAX_REQUESTS_ASIDE, totalKib / 4);
+        freeAsideKib = new Semaphore(totalAsideKib);
         timeoutNs = limits.clientTimeout().toNanos();
     }
 
@@ -53,7 +61,7 @@ public final class Admission {
      * @throws ApiException with 413 if the request can never fit, or 429 if it waited too long
      */
     public Permit admit(long heapBytes) {
-        checkFits(heapBytes);
+        checkFits(heapBytes, totalKib);
         Permit permit = new Permit(heapBytes);
         permit.grow(0);
         return permit;
@@ -88,11 +96,12 @@ public final class Admission {
 
     /** Admits a request once it has its part of the quota for its kind. */
     private Permit admitWithin(Semaphore quota, int part, long heapBytes) {
-        checkFits(heapBytes);
+        checkFits(heapBytes, totalKib);
         acquire(quota, part);
         try {
             Permit permit = admit(heapBytes);
-            permit.releaseQuota = () -> quota.release(part);
+            permit.quota = quota;
+            permit.quotaPart = part;
             return permit;
         } catch (ApiException ex) {
             quota.release(part);
@@ -116,12 +125,12 @@ public final class Admission {
                 429, "Rate limiting exceeded: too many or too large requests are in progress; retry later");
     }
 
-    private void checkFits(long heapBytes) {
-        if (heapBytes >> 10 > totalKib) {
+    private void checkFits(long heapBytes, int limitKib) {
+        if (heapBytes >> 10 > limitKib) {
             throw new ApiException(
                     413,
                     "Payload error: the request needs at least " + (heapBytes >> 20) + " MiB of heap, but the limit is "
-                            + (totalKib >> 10) + " MiB; send or request less data, or enlarge the node's heap");
+                            + (limitKib >> 10) + " MiB; send or request less data, or enlarge the node's heap");
         }
     }
 
@@ -129,7 +138,8 @@ public final class Admission {
     public final class Permit implements AutoCloseable {
         private long usedBytes;
         private int heldKib;
-        private Runnable releaseQuota = () -> {};
+        private @Nullable Semaphore quota;
+        private int quotaPart;
 
         private Permit(long usedBytes) {
             this.usedBytes = usedBytes;
@@ -138,7 +148,7 @@ public final class Admission {
         /** Accounts for a part of the actual result without waiting; throws with 413 or 429 if it does not fit. */
         public void charge(long heapBytes) {
             usedBytes += heapBytes;
-            checkFits(usedBytes);
+            checkFits(usedBytes, totalKib);
             int missingKib = Math.max(0, (int) (usedBytes >> 10) - heldKib);
             if (!freeKib.tryAcquire(missingKib)) {
                 throw overloaded();
@@ -163,6 +173,33 @@ public final class Admission {
             heldKib = neededKib;
         }
 
+        /**
+         * Gives up this share during a wait for another service, and then waits to regain it. Meanwhile, the request counts
+         * against a separate limit; it fails with 413 or 429 if it does not fit that.
+         *
+         * @param heapBytes what the wait adds to the request
+         */
+        void stepAside(long heapBytes, Runnable wait) {
+            usedBytes += heapBytes;
+            checkFits(usedBytes, totalAsideKib);
+            int kib = Math.max((int) (usedBytes >> 10), totalAsideKib / MAX_REQUESTS_ASIDE);
+            if (!freeAsideKib.tryAcquire(kib)) {
+                throw overloaded();
+            }
+            Semaphore formerQuota = quota;
+            try {
+                close();
+                wait.run();
+                if (formerQuota != null) {
+                    acquire(formerQuota, quotaPart);
+                    quota = formerQuota;
+                }
+                grow(0);
+            } finally {
+                freeAsideKib.release(kib);
+            }
+        }
+
         private void releaseMemory() {
             freeKib.release(heldKib);
             heldKib = 0;
@@ -171,8 +208,10 @@ public final class Admission {
         @Override
         public void close() {
             releaseMemory();
-            releaseQuota.run();
-            releaseQuota = () -> {};
+            if (quota != null) {
+                quota.release(quotaPart);
+                quota = null;
+            }
         }
     }
 }

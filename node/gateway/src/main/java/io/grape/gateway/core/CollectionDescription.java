@@ -7,8 +7,10 @@ import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.RecordedModel;
 import io.grape.shards.health.ClusterHealth;
 import io.grape.shards.health.ShardView;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -62,9 +64,9 @@ final class CollectionDescription {
         ObjectNode config = (ObjectNode) DEFAULT_CONFIG.deepCopy();
         String effort = schema.options().at("/hnsw_config/indexing_effort").asString("");
         config.withObjectProperty("hnsw_config").put("ef_construct", EF_CONSTRUCT_BY_EFFORT.getOrDefault(effort, 100));
-        ObjectNode encoded = SchemaCodec.encode(schema);
         // Typed clients reject members that Qdrant lacks.
-        encoded.path("sparse_vectors").forEach(vector -> ((ObjectNode) vector).remove(Bm25Tokens.OPTION));
+        ObjectNode encoded = SchemaCodec.encode(schema.mapVectors(spec ->
+                spec.options(spec.options().deepCopy().without(List.of(Bm25Tokens.OPTION, RecordedModel.OPTION)))));
         encoded.forEachEntry((name, value) -> {
             switch (name) {
                 case "hnsw_config", "wal_config", "optimizers_config" ->

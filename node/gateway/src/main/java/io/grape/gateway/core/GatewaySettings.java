@@ -34,7 +34,8 @@ public record GatewaySettings(
      * @param maxBodyBytes maximum size of a request body or message, after decompression
      * @param maxRequests maximum number of requests that execute at once; others wait
      * @param maxConnections maximum number of connections to both servers together
-     * @param memoryBytes heap for executing requests; HTTP bodies in transit may take half as much again
+     * @param memoryBytes heap for executing requests; HTTP bodies in transit may take half as much again, and
+     *     requests that wait for an embedding model a quarter
      * @param clientTimeout how long a request may wait for admission, and a client may stall a transfer
      */
     public record Limits(

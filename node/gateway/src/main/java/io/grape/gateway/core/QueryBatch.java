@@ -6,6 +6,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
 import io.grape.model.PointId;
+import io.grape.model.json.Documents;
 import io.grape.model.json.Input;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.Trees;
@@ -40,7 +41,7 @@ public final class QueryBatch {
             try {
                 requests.add(decoder.apply(search.node()));
             } catch (ModelException invalid) {
-                if (!failsEach) {
+                if (!failsEach || invalid instanceof Documents.NotEmbedded) {
                     throw invalid;
                 }
                 undecoded.put(requests.size() + undecoded.size(), QueryOutcome.failed(invalid));

@@ -3,6 +3,7 @@ package io.grape.gateway.core;
 import io.grape.model.ModelException;
 import io.grape.model.json.Input;
 import io.grape.model.json.Trees;
+import io.grape.model.schema.RecordedModel;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
@@ -59,7 +60,7 @@ public final class TuningOptions {
                     "lookup",
                     "range",
                     "enable_hnsw" -> in.bool();
-            case "memory", "type", "compression", "datatype" -> in.string();
+            case "memory", "type", "compression", "datatype", RecordedModel.OPTION -> in.string();
             case "indexing_algorithm" -> oneOf(in, List.of("auto", "hnsw"));
             case "indexing_effort" -> oneOf(in, List.of("low", "medium", "high", "xhigh"));
             case "rescoring_strategy" -> oneOf(in, List.of("auto", "by_segment", "by_shard"));

@@ -53,15 +53,16 @@ final class ReadMethods {
 
     private static Rpc query(MethodDescriptor<?, ?> stub, Function<JsonNode, QueryRequest> decoder) {
         return Rpc.of(stub, Access.READ_COLLECTIONS, call -> {
-            QueryRequest request = decoder.apply(call.body());
+            QueryRequest request = call.decodeQuery(call.body(), decoder);
             call.result(PointMessages.scored(
                     collection(call, request, 1).query(request).hits()));
         });
     }
 
     private static Rpc batch(MethodDescriptor<?, ?> stub, Function<JsonNode, QueryRequest> decoder) {
+        Function<JsonNode, QueryBatch> batchDecoder = body -> new QueryBatch(body, decoder);
         return Rpc.of(stub, Access.READ_COLLECTIONS, call -> {
-            QueryBatch batch = new QueryBatch(call.body(), decoder);
+            QueryBatch batch = call.decodeQuery(call.body(), batchDecoder);
             CollectionClient collection = call.collection();
             call.reserve(batch.resultBytes(collection));
             call.result(batch.run(collection, (_, outcome) -> PointMessages.batchResult(outcome)));
@@ -70,7 +71,8 @@ final class ReadMethods {
 
     private static Rpc groups(MethodDescriptor<?, ?> stub, Function<JsonNode, QueryRequest> decoder) {
         return Rpc.of(stub, Access.READ_COLLECTIONS, call -> {
-            GroupsRequest request = ReadCodec.decodeGroups(call.body(), decoder.apply(call.body()));
+            GroupsRequest request =
+                    call.decodeQuery(call.body(), body -> ReadCodec.decodeGroups(body, decoder.apply(body)));
             call.result(PointMessages.groups(
                     collection(call, request.query(), request.groupSize()).queryGroups(request)));
         });

@@ -3,6 +3,7 @@ package io.grape.gateway.grpc;
 import com.google.protobuf.Message;
 import io.grape.client.CollectionClient;
 import io.grape.gateway.core.Admission;
+import io.grape.gateway.core.CollectionCall;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.core.TimeLimit;
 import io.grape.model.Checks;
@@ -22,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The request and response of one executing call. Not thread-safe. */
-final class RpcCall {
+final class RpcCall extends CollectionCall {
     private final Supplier<Operations> operations;
     private final Supplier<Admission.Permit> permit;
     private final JsonNode body;
@@ -87,8 +88,14 @@ final class RpcCall {
         return get("collection_name").string();
     }
 
+    @Override
+    protected Admission.Permit permit() {
+        return permit.get();
+    }
+
     /** Returns the named collection, limited by the earlier of the request's timeout and the call's deadline. */
-    CollectionClient collection() {
+    @Override
+    protected CollectionClient open() {
         Duration timeout = timeout();
         Deadline deadline = Context.current().getDeadline();
         if (deadline != null) {

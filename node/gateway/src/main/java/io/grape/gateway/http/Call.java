@@ -1,6 +1,7 @@
 package io.grape.gateway.http;
 
 import io.grape.codecs.Principal;
+import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.core.SnapshotOperations;
 import java.io.IOException;
@@ -38,6 +39,9 @@ public interface Call {
 
     /** Streams a field of a multipart body, to which the size limit does not apply. Excludes {@link #body}. */
     void receiveFile(String field, OutputStream out) throws IOException;
+
+    /** Returns the request's share of the limits, once it has been admitted. */
+    Admission.Permit permit();
 
     /** Waits until the heap has space for a result of the given estimated size. */
     void reserve(long heapBytes);

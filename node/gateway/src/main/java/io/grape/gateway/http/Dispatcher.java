@@ -374,6 +374,11 @@ final class Dispatcher extends Handler.Abstract {
         }
 
         @Override
+        public Admission.Permit permit() {
+            return admit();
+        }
+
+        @Override
         public void reserve(long heapBytes) {
             admit().grow(heapBytes);
         }

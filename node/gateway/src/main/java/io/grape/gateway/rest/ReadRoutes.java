@@ -69,15 +69,16 @@ final class ReadRoutes {
             String path,
             Function<JsonNode, QueryRequest> decoder,
             BiFunction<@Nullable QueryRequest, QueryOutcome, JsonNode> encoder) {
+        Function<JsonNode, QueryBatch> batchDecoder = body -> new QueryBatch(body, decoder);
         return List.of(
                 post(path, call -> {
-                    QueryRequest request = decoder.apply(call.body());
+                    QueryRequest request = call.decodeQuery(call.body(), decoder);
                     QueryResult result = call.collection(request.limit(), request.withPayload(), request.withVectors())
                             .query(request);
                     return encoder.apply(request, new QueryOutcome(result.hits(), null));
                 }),
                 post(path + "/batch", call -> {
-                    QueryBatch batch = new QueryBatch(call.body(), decoder);
+                    QueryBatch batch = call.decodeQuery(call.body(), batchDecoder);
                     CollectionClient collection = call.collection();
                     call.reserve(batch.resultBytes(collection));
                     return Trees.array(batch.run(collection, encoder), response -> response);
@@ -105,8 +106,9 @@ final class ReadRoutes {
     }
 
     private static JsonNode groups(RestCall call, Function<JsonNode, QueryRequest> decoder) {
-        QueryRequest query = decoder.apply(call.body());
-        GroupsRequest request = ReadCodec.decodeGroups(call.body(), query);
+        GroupsRequest request =
+                call.decodeQuery(call.body(), body -> ReadCodec.decodeGroups(body, decoder.apply(body)));
+        QueryRequest query = request.query();
         CollectionClient collection =
                 call.collection((long) query.limit() * request.groupSize(), query.withPayload(), query.withVectors());
         return ResultCodec.encodeGroups(collection.queryGroups(request), request);

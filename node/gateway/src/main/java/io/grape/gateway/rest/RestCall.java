@@ -5,7 +5,9 @@ import io.grape.client.GrapeClient;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.gateway.core.Access;
+import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.ApiException;
+import io.grape.gateway.core.CollectionCall;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.core.TimeLimit;
 import io.grape.gateway.http.Call;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** A request with the parameters that Qdrant's operations share. Confined to the request's thread. */
-final class RestCall {
+final class RestCall extends CollectionCall {
     static final String COLLECTION = "/collections/{name}";
     static final String POINTS = COLLECTION + "/points";
 
@@ -155,7 +157,13 @@ final class RestCall {
         return operations().client();
     }
 
-    CollectionClient collection() {
+    @Override
+    protected Admission.Permit permit() {
+        return call.permit();
+    }
+
+    @Override
+    protected CollectionClient open() {
         CollectionClient collection = operations()
                 .collection(name(), timeout)
                 .withHeapListener(call::charge)

@@ -7,6 +7,7 @@ import io.grape.model.json.Trees;
 import io.grape.model.json.UpdateRequests;
 import io.grape.model.update.Update;
 import java.util.List;
+import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 
 /** Routes that change points. */
@@ -29,14 +30,15 @@ final class WriteRoutes {
     }
 
     private static Route write(String method, String path, String operation) {
+        Function<JsonNode, Update> decoder = body -> UpdateRequests.decode(operation, body);
         return RestCall.route(method, RestCall.POINTS + path, Access.WRITE_COLLECTIONS, call -> {
-            Update update = UpdateRequests.decode(operation, call.body());
+            Update update = call.decodeUpdate(call.body(), decoder);
             return call.updated(Operations.operationId(Operations.update(call.collection(), update)));
         });
     }
 
     private static JsonNode batch(RestCall call) {
-        List<Update> operations = UpdateRequests.decodeBatch(call.body());
+        List<Update> operations = call.decodeUpdate(call.body(), UpdateRequests::decodeBatch);
         long operationId = Operations.operationId(call.operations().updateBatch(call.collection(), operations));
         return Trees.array(operations, _ -> call.updated(operationId));
     }

@@ -407,6 +407,7 @@ components:
         dimension: {type: integer}
         metric: {type: string, enum: [cosine, dot, euclidean, manhattan]}
         datatype: {type: string, enum: [float32, float16, uint8, turbo4, turbo8, turbo16]}
+        model: {type: string, description: The recorded embedding model; empty if there is none}
     Index:
       type: object
       properties:

@@ -39,6 +39,7 @@ import io.grape.raft.pipeline.StallDetector;
 import io.grape.server.ClusterNodes;
 import io.grape.server.EndpointAnnouncer;
 import io.grape.server.RequestReplies;
+import io.grape.server.embedding.EmbeddingEndpoint;
 import io.grape.server.ingress.ChangeReader;
 import io.grape.server.ingress.InboundAgent;
 import io.grape.server.ingress.Ingress;
@@ -96,6 +97,7 @@ public final class NodeAssembly {
      * @param admission validates updates for the ingress thread, one at a time
      * @param candidateUid a positive random number, which becomes the UID of a cluster that has none
      * @param resources the clocks, and the state of the machine
+     * @param embeddings the endpoints of the configured embedding models
      */
     public record Ports(
             NodeStreams streams,
@@ -109,7 +111,8 @@ public final class NodeAssembly {
             LongSupplier ingressParkNs,
             Executor admission,
             long candidateUid,
-            NodeResources resources) {}
+            NodeResources resources,
+            List<EmbeddingEndpoint> embeddings) {}
 
     /**
      * The connected components. A real node and the simulator both run every agent here.
@@ -344,7 +347,8 @@ public final class NodeAssembly {
                 settings.clientExpiryMs(),
                 ports.admission(),
                 ports.resources(),
-                comparisons.clock()::timestampMs);
+                comparisons.clock()::timestampMs,
+                ports.embeddings());
         return new Ingress(ports.streams(), rings, sessions, newReplies(), groups, context)
                 .createAgent(monitoring.monitor(), comparisons, admin, settings.migrationLimits(), ports.peers());
     }

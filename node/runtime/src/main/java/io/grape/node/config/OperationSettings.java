@@ -1,9 +1,11 @@
 package io.grape.node.config;
 
 import io.grape.cluster.monitor.BalanceSettings;
+import io.grape.server.embedding.EmbeddingModel;
 import io.grape.server.security.ServerKey;
 import io.grape.store.config.Setting;
 import io.grape.store.config.Settings;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +36,19 @@ public record OperationSettings(
                 min = 0,
                 description = "Maximum time for which grape serve exercises its request code before it reports ready; "
                         + "0 disables the warm-up")
-        int warmUpSeconds) {
+        int warmUpSeconds,
+
+        @Setting(
+                key = "embedding.models",
+                syntax = "list of {name, url, ...}",
+                description = "Embedding models and their OpenAI-compatible endpoints; give every node the same")
+        List<EmbeddingModel> embeddingModels) {
     /** The default of {@code warm-up.max-s}. */
     public static final int DEFAULT_WARM_UP_SECONDS = 45;
 
     /** Uses the threads of an embedded node and the default scrub rate. */
     public OperationSettings(HttpSettings http, SecuritySettings security, BalanceSettings balance) {
-        this(http, security, balance, ThreadSettings.embedded(), defaults(null).scrubMibPerSecond(), 0);
+        this(http, security, balance, ThreadSettings.embedded(), defaults(null).scrubMibPerSecond(), 0, List.of());
     }
 
     /** Uses the default rebalancing settings. */
@@ -70,6 +78,7 @@ public record OperationSettings(
 
     /** Returns a copy with the given thread settings. */
     public OperationSettings withThreads(ThreadSettings settings) {
-        return new OperationSettings(http, security, balance, settings, scrubMibPerSecond, warmUpSeconds);
+        return new OperationSettings(
+                http, security, balance, settings, scrubMibPerSecond, warmUpSeconds, embeddingModels);
     }
 }

@@ -31,6 +31,11 @@ final class YamlValues {
             case List<?> members
             when setting.key().equals(MEMBERS) ->
                 members(members.stream().map(MemberConfig.class::cast).toList());
+            case List<?> models
+            when setting.key().equals(EmbeddingModels.KEY) ->
+                models.stream()
+                        .map(model -> EmbeddingModels.toYaml((Record) model))
+                        .toList();
             case Long scaled -> setting.inConfiguredUnit(scaled);
             case Enum<?> constant -> Settings.spelling(constant);
             case Path path -> path.toString();
@@ -62,6 +67,8 @@ final class YamlValues {
         Class<?> type = setting.type();
         if (setting.key().equals(MEMBERS)) {
             return parseMembers(yaml);
+        } else if (setting.key().equals(EmbeddingModels.KEY)) {
+            return EmbeddingModels.fromYaml(yaml, baseDirectory);
         } else if (setting.key().equals(GROUPS) && yaml.equals(GroupSettings.ONE_PER_NODE_NAME)) {
             return GroupSettings.ONE_PER_NODE;
         } else if (type == int.class) {

@@ -1,8 +1,10 @@
 package io.grape.server.ingress;
 
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.server.embedding.EmbeddingEndpoint;
 import io.grape.store.capacity.NodeResources;
 import io.grape.store.config.NodeLimits;
+import java.util.List;
 import java.util.concurrent.Executor;
 import org.agrona.concurrent.EpochClock;
 
@@ -16,6 +18,7 @@ import org.agrona.concurrent.EpochClock;
  * @param admission validates the operations of updates, and scans for their points
  * @param resources the clocks, the free space, and the pressure that slows those scans
  * @param dropClock the time at which a retention period starts, or 0 while that is unknown
+ * @param embeddings the endpoints of the configured embedding models
  */
 public record IngressContext(
         ClusterState cluster,
@@ -24,4 +27,5 @@ public record IngressContext(
         int clientExpiryMs,
         Executor admission,
         NodeResources resources,
-        EpochClock dropClock) {}
+        EpochClock dropClock,
+        List<EmbeddingEndpoint> embeddings) {}

@@ -28,6 +28,7 @@ final class InlineHandlers {
             InlineHandler toPipeline,
             InlineHandler pins,
             InlineHandler backups,
+            InlineHandler embeddings,
             RequestDispatcher.AdminHandlers controllers,
             ShardRouter router,
             ReplyPublisher replies) {
@@ -35,6 +36,7 @@ final class InlineHandlers {
                 .add(Operation.READ_CHANGES, toPipeline)
                 .add(Operation.CHANGE_PIN, pins)
                 .add(Operation.RECORD_BACKUP, backups)
+                .add(Operation.EMBED, embeddings)
                 .add(Operation.MOVE_SHARD, moveShard(controllers.migrations(), router, replies))
                 .add(Operation.REBALANCE, rebalance(controllers.rebalance(), replies))
                 .add(

@@ -66,6 +66,7 @@ final class RequestDispatcher {
     private final FeatureGate features;
     private final WriteAdmission writes;
     private final AdmissionQueue admission;
+    private final EmbedHandler embeddings;
     private final GroupResolver groupResolver;
     private final RequestAssembler assembler;
     private final FragmentDecoder fragment = new FragmentDecoder();
@@ -121,10 +122,12 @@ final class RequestDispatcher {
                 replies,
                 limits.heapBytes() / SCAN_HEAP_DIVISOR);
         this.admission = new AdmissionQueue(context.admission(), this::checkUpdate, scans, replies);
+        this.embeddings = new EmbedHandler(context.embeddings(), replies);
         this.inlineHandlers = InlineHandlers.create(
                 (_, group) -> offerRead(group, ReadConsistency.LOCAL, 0),
                 new PinHandler(this::offerProposal, () -> requestNs),
                 new RecordBackupHandler(this::offerProposal, context.resources().wallClock()),
+                embeddings,
                 adminHandlers,
                 groups.router(),
                 replies);
@@ -205,10 +208,10 @@ final class RequestDispatcher {
         assembler.expire(nowNs);
     }
 
-    /** Proposes or rejects the writes whose validation has finished, and returns their number. */
+    /** Proposes or rejects the writes whose validation has finished, sends embeddings, and returns their number. */
     @HotPath
     int pollAdmission() {
-        return admission.poll();
+        return admission.poll() + embeddings.poll();
     }
 
     /** Returns the routing outcome counters for sharded requests. */

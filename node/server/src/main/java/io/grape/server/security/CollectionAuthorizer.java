@@ -7,6 +7,7 @@ import io.grape.codecs.Principal;
 import io.grape.codecs.PublishRequest;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
+import io.grape.codecs.Role;
 import io.grape.codecs.Token;
 import io.grape.codecs.sbe.AlterCollectionDecoder;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
@@ -71,6 +72,8 @@ public final class CollectionAuthorizer {
                     IMPORT_ROWS,
                     DROP_COLLECTION,
                     ALTER_COLLECTION,
+                    EMBED,
+                    RECORD_MODEL,
                     COMPACT_COLLECTION,
                     REBUILD_COLLECTION -> request.has(RequestField.COLLECTION_ID);
             // A purge discards the change feed of all collections, because they share the journals.
@@ -158,6 +161,31 @@ public final class CollectionAuthorizer {
                 && principal.isScoped()
                 && operations.stream().anyMatch(update -> Updates.unwrapped(update) instanceof Update.KeyChange)) {
             throw new GrapeException(ErrorCode.FORBIDDEN, principal.describeDenial("creating or deleting shard keys"));
+        }
+    }
+
+    /**
+     * Completes {@link #authorize} for an {@code Embed} request, which may cost the operator money: documents need write access,
+     * and a request without a collection needs the admin role.
+     *
+     * @throws GrapeException with {@code FORBIDDEN}, or if this replica does not have the collection
+     */
+    public static void authorizeEmbedding(Principal principal, int collectionId, boolean isStored, Catalog<?> catalog) {
+        CollectionDescriptor collection = catalog.live(collectionId);
+        if (collection == null && collectionId != 0) {
+            throw ShardHash.serialNumber(collectionId) < catalog.nextCollectionId()
+                    ? new GrapeException(ErrorCode.UNKNOWN_COLLECTION, Catalog.describeUnknown(collectionId))
+                    : BackPressure.CATALOG_CHANGE.error();
+        }
+        Role required = collection == null ? Role.ADMIN : isStored ? Role.WRITE : Role.READ;
+        Token token = principal.token();
+        boolean isReadOnly = token != null
+                && collection != null
+                && token.grantOn(collection.name(), collection.liveAliases()) == Token.Grant.READ;
+        if (principal.role().compareTo(required) < 0 || (isStored && isReadOnly)) {
+            throw new GrapeException(
+                    ErrorCode.FORBIDDEN,
+                    "embedding these texts requires " + required + " access to the collection; use another key");
         }
     }
 

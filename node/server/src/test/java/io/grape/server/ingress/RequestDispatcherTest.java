@@ -114,7 +114,8 @@ class RequestDispatcherTest {
                     600_000,
                     Runnable::run,
                     NodeResources.unlimited(() -> 0, () -> 0),
-                    () -> 1),
+                    () -> 1,
+                    List.of()),
             NO_ADMIN);
 
     /** A transport with one client that accepts every message. */
@@ -212,6 +213,7 @@ class RequestDispatcherTest {
                         pool, new QueryWorker.Setup("query", false, () -> {}, failure -> {}), context, replies));
         assertThatNoException()
                 .isThrownBy(() -> InlineHandlers.create(
+                        (_, _) -> ErrorCode.OK,
                         (_, _) -> ErrorCode.OK,
                         (_, _) -> ErrorCode.OK,
                         (_, _) -> ErrorCode.OK,

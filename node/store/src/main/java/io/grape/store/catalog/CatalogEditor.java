@@ -19,6 +19,7 @@ import io.grape.model.schema.CollectionDefinition.Drop;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.PayloadIndex;
+import io.grape.model.schema.RecordedModel;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.SchemaInvariants;
 import io.grape.model.schema.Sharding;
@@ -222,6 +223,11 @@ public final class CatalogEditor {
         if (!schema.equals(old.schema())) {
             put(old.schema(schema.version(schema.version() + 1)));
         }
+    }
+
+    /** Records the embedding model of a vector, unless it has another. */
+    public void recordModel(int id, String vector, String identity) {
+        alter(id, List.of(RecordedModel.record(definition(id).schema().column(vector), identity)));
     }
 
     private void checkVectorCount(CollectionSchema schema) {

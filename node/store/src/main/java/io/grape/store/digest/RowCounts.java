@@ -13,6 +13,8 @@ public final class RowCounts {
     private final Long2LongCounterMap live = new Long2LongCounterMap(0);
     private final Long2LongCounterMap deleted = new Long2LongCounterMap(0);
 
+    private final Long2LongCounterMap dropped = new Long2LongCounterMap(0);
+
     /** Shards that have rows. Avoids map lookups for the others, since callers iterate over all shards. */
     private final BitSet nonEmpty = new BitSet();
 
@@ -24,6 +26,7 @@ public final class RowCounts {
         nonEmpty.clear();
         live.clear();
         deleted.clear();
+        dropped.clear();
     }
 
     /** Replaces the counts with a copy of others, as the result of the next scan. */
@@ -32,6 +35,7 @@ public final class RowCounts {
         for (int shard = totals.nonEmpty.nextSetBit(0); shard >= 0; shard = totals.nonEmpty.nextSetBit(shard + 1)) {
             addLive(shard, totals.live(shard));
             addDeleted(shard, totals.deleted(shard));
+            addDropped(shard, totals.dropped(shard));
         }
     }
 
@@ -45,6 +49,15 @@ public final class RowCounts {
     public void addDeleted(int shard, long rows) {
         nonEmpty.set(shard);
         deleted.getAndAdd(shard, rows);
+    }
+
+    void addDropped(int shard, long rows) {
+        dropped.getAndAdd(shard, rows);
+    }
+
+    /** Returns how many of a shard's live rows belong to dropped collections. They still take space and migrate. */
+    public long dropped(int shard) {
+        return nonEmpty.get(shard) ? dropped.get(shard) : 0;
     }
 
     /** Returns the number of the scan that produced these counts. */

@@ -46,13 +46,22 @@ public final class ShardRowCounter implements AutoCloseable {
     /** The position of the count in one store. */
     private final class StoreCounter implements ShardRowIndex.Partitioner {
         private final int collectionId;
+        private final boolean isDropped;
         private int rows;
         private int deletions;
         private int endRow;
         private int endDeletion;
 
-        StoreCounter(int collectionId) {
-            this.collectionId = collectionId;
+        StoreCounter(Collection collection) {
+            this.collectionId = collection.id();
+            this.isDropped = collection.definition().isDropped();
+        }
+
+        private void addLive(int shard, int change) {
+            totals.addLive(shard, change);
+            if (isDropped) {
+                totals.addDropped(shard, change);
+            }
         }
 
         void start(StoreView view) {
@@ -71,12 +80,12 @@ public final class ShardRowCounter implements AutoCloseable {
             view.begin();
             try {
                 for (; rows < endRow && counted < limit; rows++, counted++) {
-                    totals.addLive(listFor(view.idHigh(rows), view.idLow(rows)), 1);
+                    addLive(listFor(view.idHigh(rows), view.idLow(rows)), 1);
                 }
                 for (; deletions < endDeletion && counted < limit; deletions++, counted++) {
                     int row = view.deletedRow(deletions);
                     int shard = listFor(view.idHigh(row), view.idLow(row));
-                    totals.addLive(shard, -1);
+                    addLive(shard, -1);
                     totals.addDeleted(shard, 1);
                 }
             } finally {
@@ -143,6 +152,7 @@ public final class ShardRowCounter implements AutoCloseable {
         for (Collection collection : current.allIncludingDropped()) {
             CollectionStore store = collection.store();
             hash = ((hash * 31 + collection.id()) * 31 + store.stateHash()) * 31 + System.identityHashCode(store);
+            hash = hash * 31 + Boolean.hashCode(collection.definition().isDropped());
         }
         return hash;
     }
@@ -174,7 +184,9 @@ public final class ShardRowCounter implements AutoCloseable {
         lastFingerprint = fingerprint(current);
         int knownStores = 0;
         for (Collection collection : current.allIncludingDropped()) {
-            knownStores += counters.containsKey(collection.store()) ? 1 : 0;
+            StoreCounter known = counters.get(collection.store());
+            knownStores +=
+                    known != null && known.isDropped == collection.definition().isDropped() ? 1 : 0;
         }
         if (knownStores < counters.size()) {
             counters.clear();
@@ -183,7 +195,7 @@ public final class ShardRowCounter implements AutoCloseable {
         for (Collection collection : current.allIncludingDropped()) {
             scannedId = collection.id();
             CollectionStore store = collection.store();
-            StoreCounter counter = counters.computeIfAbsent(store, _ -> new StoreCounter(collection.id()));
+            StoreCounter counter = counters.computeIfAbsent(store, _ -> new StoreCounter(collection));
             StoreView view = store.newView();
             remaining.add(new CollectionScan(store, view, counter));
             counter.start(view);

@@ -11,9 +11,11 @@ import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.DropCollectionDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.PublishCollectionDecoder;
+import io.grape.codecs.sbe.RecordModelDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UndropCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
+import io.grape.model.Checks;
 import io.grape.model.json.Input;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.rules.RequiredVersion;
@@ -22,6 +24,7 @@ import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionDefinition.Drop;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
+import io.grape.model.schema.RecordedModel;
 import io.grape.model.schema.SchemaChange;
 import io.grape.query.trace.PlanText;
 import io.grape.store.catalog.CatalogCost;
@@ -52,6 +55,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             Operation.RENAME_COLLECTION,
             Operation.PUBLISH_COLLECTION,
             Operation.ALTER_COLLECTION,
+            Operation.RECORD_MODEL,
             Operation.UPDATE_ALIASES);
 
     /** A decoded request. */
@@ -230,6 +234,13 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             case ALTER_COLLECTION -> {
                 Input body = LogDecoder.catalogBody(json(request));
                 yield new Alter(id, LogDecoder.schemaChanges(body), body);
+            }
+            case RECORD_MODEL -> {
+                RecordModelDecoder message = request.decode(new RecordModelDecoder());
+                String vector = message.vector();
+                String identity = message.identity();
+                Checks.range("length of the model's identity", identity.length(), 1, RecordedModel.MAX_CHARS);
+                yield editor -> editor.recordModel(id, vector, identity);
             }
             case UPDATE_ALIASES -> {
                 Input body = LogDecoder.catalogBody(json(request));

@@ -24,6 +24,7 @@ import io.grape.vectors.model.Column;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -127,6 +128,26 @@ class ShardRowCounterTest {
     private void assertCounts(RowCounts counts) {
         assertThat(byShard(counts::live)).containsExactly(live);
         assertThat(byShard(counts::deleted)).containsExactly(deleted);
+    }
+
+    @Test
+    void countsTheRowsOfADroppedCollectionUntilItIsBroughtBack() {
+        upsert(1, 1, true);
+        upsert(2, 1, true);
+        assertThat(byShard(count()::dropped)).containsOnly(0);
+        CollectionDefinition points = CollectionDefinition.of(1, "points", 2, Metric.DOT);
+        CollectionDefinition others = CollectionDefinition.of(2, "others", 2, Metric.DOT);
+
+        setCatalog(
+                8,
+                points,
+                others.drop(new CollectionDefinition.Drop(Instant.EPOCH, Instant.EPOCH))
+                        .revision(8));
+        assertThat(byShard(count()::dropped)).containsExactly(byShard(shard -> shard == shard(2, 1) ? 1 : 0));
+        assertCounts(counter.counts());
+
+        setCatalog(9, points, others.revision(9));
+        assertThat(byShard(count()::dropped)).containsOnly(0);
     }
 
     @Test

@@ -28,6 +28,7 @@ public final class InputRow {
     private float[] buffer = NO_VECTOR;
     private Map<String, Object> bufferByName = Map.of();
     private Map<String, Object> vectors = Map.of();
+    private String text = "";
     private byte @Nullable [] payload;
     private @Nullable Point point;
     private ErrorCode code = ErrorCode.OK;
@@ -38,6 +39,7 @@ public final class InputRow {
         hasId = false;
         shardKey = null;
         vectors = Map.of();
+        text = "";
         payload = null;
         point = null;
         code = ErrorCode.OK;
@@ -67,6 +69,33 @@ public final class InputRow {
 
     void vectors(Map<String, Object> byName) {
         vectors = byName;
+    }
+
+    void text(String value) {
+        text = value;
+    }
+
+    /** Returns the text to embed, which is empty if the import has no text column. */
+    public String text() {
+        return text;
+    }
+
+    /** Adds a {@code float[]} or a {@link Vector} to a row that has a text. */
+    public void addVector(String name, Object vector) {
+        vectors = new HashMap<>(vectors);
+        vectors.put(name, vector);
+    }
+
+    /** Takes over the values of a row that was read ahead from a file, and is not used again. */
+    public void moveFrom(InputRow other) {
+        clear();
+        locate(other.file, other.number, other.line);
+        id(other.idHigh, other.idLow);
+        hasId = other.hasId;
+        shardKey = other.shardKey;
+        vectors = other.vectors;
+        payload = other.payload;
+        reject(other.code, other.reason);
     }
 
     /** Makes a reused array the row's only vector, and returns it to be filled. */
@@ -172,6 +201,7 @@ public final class InputRow {
                     name,
                     switch (vector) {
                         case Values.Sparse sparse -> Vector.sparse(sparse.indices(), sparse.values());
+                        case Vector given -> given;
                         case float[][] rows -> Vector.multi(rows);
                         default -> Vector.dense((float[]) vector);
                     }));

@@ -138,6 +138,7 @@ public final class RowSource implements RowReader {
             row.shardKey(shardKey(source.hasUntypedKeys() && key instanceof String text ? KeyValues.parse(text) : key));
         }
         row.vectors(mapping.vectors(values));
+        row.text(mapping.text(values));
         if (values.get(mapping.payloadColumn()) instanceof String text
                 && JsonValues.containerOrText(text) instanceof Map<?, ?> members) {
             values.put(mapping.payloadColumn(), members);

@@ -152,7 +152,8 @@ record SourceFile(
                         given.vectorColumns(),
                         given.payloadColumn(),
                         given.droppedColumns(),
-                        given.shardKeyColumn());
+                        given.shardKeyColumn(),
+                        given.textColumn());
     }
 
     private static List<Map<String, @Nullable Object>> sample(OpenFile file, Table table) throws IOException {

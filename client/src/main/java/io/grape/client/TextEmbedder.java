@@ -1,0 +1,170 @@
+package io.grape.client;
+
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.internal.call.CatalogClient;
+import io.grape.client.internal.call.CollectionBinding;
+import io.grape.client.internal.routing.ReplyDecoder;
+import io.grape.client.internal.routing.ReplyDecoder.Embedded;
+import io.grape.client.internal.routing.RequestRouter;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import io.grape.model.json.Documents;
+import io.grape.model.schema.RecordedModel;
+import io.grape.model.schema.VectorColumn;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Converts text to vectors for one collection, with the embedding models of the node that the client is connected to.
+ *
+ * <pre>{@code
+ * TextEmbedder embedder = client.collection("notes").embedder();
+ * float[] query = embedder.query(Vector.DEFAULT_NAME, "minilm", "how do I restore a backup?");
+ * QueryResult result = embedder.collection().query(nearest(query).limit(5));
+ * }</pre>
+ *
+ * <p>The first documents record their model in the schema, after which the vector rejects other models. The methods block for at
+ * most the request timeout, plus a lookup. They throw {@link GrapeException} with {@code BAD_REQUEST} for an unknown or a different
+ * model, {@code VALIDATION_FAILED} for a text that is refused, {@code DIMENSION_MISMATCH} for a model of another size, and
+ * {@code IO_FAILURE}, {@code TIMED_OUT} or {@code RATE_LIMITED} if the endpoint fails. Thread-safe.
+ */
+public final class TextEmbedder {
+    private final RequestRouter router;
+    private final CatalogClient catalog;
+    private final CollectionBinding binding;
+    private final CollectionClient collection;
+
+    private record Result(VectorColumn column, String identity, List<float[]> vectors) {}
+
+    TextEmbedder(RequestRouter router, CatalogClient catalog, CollectionBinding binding, CollectionClient collection) {
+        this.router = router;
+        this.catalog = catalog;
+        this.binding = binding;
+        this.collection = collection;
+    }
+
+    /** Returns the collection that the vectors are for. It does not follow an alias to one that may have another model. */
+    public CollectionClient collection() {
+        return collection;
+    }
+
+    /** Returns the vector with which to search the named vector for a text. */
+    public float[] query(String vector, String model, String text) {
+        return embedAndConfirm(vector, model, List.of(text), false).getFirst();
+    }
+
+    /** Returns the vectors to store in the named vector, in the order of the texts. Requires write access. */
+    public List<float[]> documents(String vector, String model, List<String> texts) {
+        return texts.isEmpty() ? List.of() : embedAndConfirm(vector, model, texts, true);
+    }
+
+    /** Puts the vectors of some documents into the JSON request that they were taken from. */
+    public void fill(Documents documents) {
+        if (!documents.failsEach()) {
+            checkBeforeAnyCall(documents);
+        }
+        long deadlineNs = System.nanoTime() + router.timeoutNs();
+        Map<Documents.Group, Result> results = new LinkedHashMap<>();
+        for (Documents.Group group : documents.groups()) {
+            try {
+                results.put(
+                        group, embed(group.vector(), group.model(), group.texts(), documents.areStored(), deadlineNs));
+            } catch (GrapeException failure) {
+                documents.fail(group, failure);
+            }
+        }
+        confirm(List.copyOf(results.values()), documents.areStored());
+        results.forEach((group, result) -> group.fill(result.vectors()));
+    }
+
+    private void checkBeforeAnyCall(Documents documents) {
+        Map<String, String> modelByVector = new HashMap<>();
+        for (Documents.Group group : documents.groups()) {
+            column(group.vector(), group.model(), group.texts());
+            String other = modelByVector.put(group.vector(), group.model());
+            if (other != null) {
+                throw ModelException.badRequest("the request uses the models " + Checks.quote(other) + " and "
+                        + Checks.quote(group.model()) + " for one vector; give each model a named vector of its own");
+            }
+        }
+    }
+
+    private VectorColumn column(String vector, String model, List<String> texts) {
+        VectorColumn column = binding.cached().schema().column(vector);
+        RecordedModel.checkIsDense(column, model);
+        String recorded = RecordedModel.of(column.spec());
+        if (!RecordedModel.name(recorded).equals(model)) {
+            RecordedModel.check(recorded, Checks.quote(model));
+        }
+        texts.forEach(
+                text -> Checks.range("length of a text to embed", text.length(), 0, MessageLimits.MAX_EMBED_CHARS));
+        return column;
+    }
+
+    private List<float[]> embedAndConfirm(String vector, String model, List<String> texts, boolean areStored) {
+        Result result = embed(vector, model, texts, areStored, System.nanoTime() + router.timeoutNs());
+        confirm(List.of(result), areStored);
+        return result.vectors();
+    }
+
+    private Result embed(String vector, String model, List<String> texts, boolean areStored, long deadlineNs) {
+        VectorColumn column = column(vector, model, texts);
+        int dimension = column.spec().dimension();
+        String identity = RecordedModel.of(column.spec());
+        List<float[]> vectors = new ArrayList<>();
+        while (vectors.size() < texts.size()) {
+            long remainingNs = deadlineNs - System.nanoTime();
+            if (remainingNs <= 0) {
+                throw new GrapeException(
+                        ErrorCode.TIMED_OUT,
+                        "model " + Checks.quote(model) + " embedded only " + vectors.size() + " of " + texts.size()
+                                + " texts in time; send fewer, or raise the timeout");
+            }
+            List<String> part = nextPart(texts.subList(vectors.size(), texts.size()), dimension);
+            Embedded reply = router.withTimeout(remainingNs)
+                    .await(
+                            router.request().embed(binding.cached().id(), dimension, areStored, part, model, identity),
+                            ReplyDecoder::embedded);
+            // After a failover, the next part may reach a node with other settings.
+            identity = reply.identity();
+            vectors.addAll(reply.vectors());
+        }
+        return new Result(column, identity, vectors);
+    }
+
+    /** Returns the leading texts that fit one message. */
+    private static List<String> nextPart(List<String> texts, int dimension) {
+        int maxTexts = Math.min(MessageLimits.MAX_EMBED_TEXTS, MessageLimits.MAX_EMBED_COMPONENTS / dimension);
+        int count = 0;
+        for (long chars = 0; count < Math.min(maxTexts, texts.size()); count++) {
+            chars += texts.get(count).length();
+            if (chars > MessageLimits.MAX_EMBED_CHARS) {
+                break;
+            }
+        }
+        return texts.subList(0, count);
+    }
+
+    /** The schema may have changed during the calls. The metadata log decides between the first writers of two models. */
+    private void confirm(List<Result> results, boolean areStored) {
+        CollectionInfo current = binding.refreshDefinition();
+        for (Result result : results) {
+            VectorColumn column = current.schema().column(result.column().name());
+            if (column.id() != result.column().id()) {
+                throw ModelException.badRequest("vector " + Checks.quote(column.name())
+                        + " was dropped and added again while the texts were embedded; repeat the request");
+            }
+            String recorded = RecordedModel.of(column.spec());
+            RecordedModel.check(recorded, result.identity());
+            if (areStored && !recorded.equals(result.identity())) {
+                catalog.recordModel(current, column.name(), result.identity());
+            }
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.grape.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.grape.model.json.Trees;
+import io.grape.node.GrapeNode;
+import io.grape.node.config.NodeConfigFile;
+import io.grape.transport.FreePorts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands that embed text, on a node without a gateway. The vector of a text is the two numbers at its end. */
+class TextCommandsTest {
+    private static final AtomicInteger CALLS_UNTIL_OUTAGE = new AtomicInteger(-1);
+
+    @TempDir
+    private static Path directory;
+
+    private static HttpServer endpoint;
+    private static GrapeNode node;
+
+    @BeforeAll
+    static void start() throws IOException {
+        endpoint = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        endpoint.createContext("/embeddings", TextCommandsTest::answer);
+        endpoint.start();
+        String models = "[{name: a, url: '%s'}, {name: b, url: '%1$s'}]"
+                .formatted("http://127.0.0.1:" + endpoint.getAddress().getPort());
+        node = GrapeNode.launch(NodeConfigFile.single(
+                directory.resolve("data"),
+                FreePorts.find(1).getFirst(),
+                Map.of(
+                        "GRAPE_EMBEDDING_MODELS",
+                        models,
+                        "GRAPE_SYNC_POLICY",
+                        "none",
+                        "GRAPE_JOURNAL_SEGMENT_MIB",
+                        "16")));
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+        endpoint.stop(0);
+    }
+
+    private static void answer(HttpExchange exchange) throws IOException {
+        List<String> texts = Trees.fromJson(exchange.getRequestBody().readAllBytes())
+                .path("input")
+                .valueStream()
+                .map(text -> text.asString().replace("dimension", "0,0").replaceFirst(".* ", ""))
+                .toList();
+        byte[] body = texts.stream()
+                .map(text -> "{\"embedding\":[" + text + "]}")
+                .collect(Collectors.joining(",", "{\"data\":[", "]}"))
+                .getBytes(StandardCharsets.UTF_8);
+        try (exchange) {
+            exchange.sendResponseHeaders(
+                    CALLS_UNTIL_OUTAGE.decrementAndGet() == 0 ? 500 : texts.contains("endless") ? 400 : 200,
+                    body.length);
+            exchange.getResponseBody().write(body);
+        }
+    }
+
+    private static String run(boolean succeeds, String command) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text, true);
+        String line = command.replace('\'', '"') + " -e " + node.config().endpoint();
+        assertThat(GrapeCli.run(out, out, line.split(" ")) == 0).as("%s", text).isEqualTo(succeeds);
+        return text.toString();
+    }
+
+    @Test
+    void importEmbedsAColumnAndRejectsOnlyTheRowsThatCannotBeEmbedded() throws IOException {
+        Path file = Files.writeString(directory.resolve("notes.csv"), """
+                id,text,x1,x2
+                1,"east 1,0",0.5,0.5
+                2,endless,0.5,0.5
+                3,,0.5,0.5
+                4,"north 0,1",0.5,0.5
+                """);
+        assertThat(run(false, "ingest " + file + " -c notes --create --text-column text --model a --model bm25"))
+                .contains("2 inserted, 0 replaced, 2 rejected");
+        assertThat(Files.readString(Path.of(file + ".notes.rejects.jsonl"))).contains("status 400", "blank");
+
+        assertThat(run(true, "search -c notes -k 1 --text 0,1")).contains("north", "x1");
+        assertThat(run(true, "search -c notes --using bm25 --text east"))
+                .contains("1 hit")
+                .doesNotContain("north");
+        assertThat(run(true, "query -c notes {'query':{'text':'1,0','model':'a'},'limit':1}"))
+                .contains("east");
+        assertThat(run(false, "search -c notes --text 0,1 --model b")).contains("holds embeddings of the model a");
+        assertThat(run(false, "ingest " + file + " -c notes --text-column text --model b"))
+                .contains("holds embeddings");
+        assertThat(run(false, "ingest " + file + " -c notes --text-column text"))
+                .contains("--model");
+        assertThat(run(false, "upsert -c notes {'id':1,'vector':{'text':'1,0','model':'a'}}"))
+                .contains("cannot be embedded here");
+    }
+
+    @Test
+    void importResumesAfterTheEndpointHasFailed() throws IOException {
+        Path file = Files.write(
+                directory.resolve("many.jsonl"),
+                IntStream.range(0, 500)
+                        .mapToObj(i -> "{\"text\":\"" + i + ",1\"}")
+                        .toList());
+        String command =
+                "ingest " + file + " -c many --create --metric euclidean --batch 50 --text-column text --model a";
+        CALLS_UNTIL_OUTAGE.set(8);
+        assertThat(run(false, command)).contains("status 500", "first 100 rows");
+        assertThat(run(true, command)).contains("Resumed from row 100", "500 inserted");
+        assertThat(run(true, "search -c many -k 1 --exact --text 321,1")).containsPattern("321 +0.0");
+    }
+}

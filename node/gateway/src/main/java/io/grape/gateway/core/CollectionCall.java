@@ -1,0 +1,51 @@
+package io.grape.gateway.core;
+
+import io.grape.client.CollectionClient;
+import io.grape.client.TextEmbedder;
+import io.grape.model.json.Documents;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** A request to one collection, in either protocol. Decoding it embeds its documents. Confined to the request's thread. */
+public abstract class CollectionCall {
+    private @Nullable CollectionClient embeddedFor;
+
+    /** Returns the collection that the request names. */
+    protected abstract CollectionClient open();
+
+    /** Returns the request's share of the gateway's limits. */
+    protected abstract Admission.Permit permit();
+
+    /** Returns the collection. Once documents have been embedded for it, it no longer follows its name. */
+    public final CollectionClient collection() {
+        return embeddedFor != null ? embeddedFor : open();
+    }
+
+    /** Decodes a query or a batch of queries. Blocks while its documents are embedded. */
+    public final <T> T decodeQuery(JsonNode body, Function<JsonNode, T> decoder) {
+        try {
+            return decoder.apply(body);
+        } catch (Documents.NotEmbedded _) {
+            return embed(Documents.ofQuery(body), body, decoder);
+        }
+    }
+
+    /** Decodes a write operation or a batch of them. Blocks while its documents are embedded. */
+    public final <T> T decodeUpdate(JsonNode body, Function<JsonNode, T> decoder) {
+        try {
+            return decoder.apply(body);
+        } catch (Documents.NotEmbedded _) {
+            return embed(Documents.ofUpdate(body), body, decoder);
+        }
+    }
+
+    private <T> T embed(Documents documents, JsonNode body, Function<JsonNode, T> decoder) {
+        var _ = decoder.apply(body); // An invalid request must not reach an endpoint.
+        TextEmbedder embedder = open().embedder();
+        permit().stepAside(
+                        documents.vectorBytes(embedder.collection().info().schema()), () -> embedder.fill(documents));
+        embeddedFor = embedder.collection();
+        return decoder.apply(body);
+    }
+}
