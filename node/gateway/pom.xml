@@ -19,6 +19,7 @@
         <dependency><groupId>io.grape</groupId><artifactId>grape-backup</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
         <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId></dependency>
+        <dependency><groupId>org.eclipse.jetty.websocket</groupId><artifactId>jetty-websocket-core-server</artifactId></dependency>
         <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
         <dependency>
             <groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId>

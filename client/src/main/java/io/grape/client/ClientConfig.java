@@ -1,6 +1,7 @@
 package io.grape.client;
 
 import io.grape.client.internal.session.ClientNetwork;
+import io.grape.client.internal.session.RelayUrl;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.LocalLink;
 import io.grape.codecs.Sequences;
@@ -23,15 +24,20 @@ import org.jspecify.annotations.Nullable;
  *         .build();
  * }</pre>
  *
+ * <p>Endpoints such as {@code https://db.example.org/grape} need only that HTTP port of any node, which relays the client's
+ * requests to the others. Such a client starts no media driver. URLs cannot be mixed with other endpoints. The JDK
+ * opens WebSockets on the common fork-join pool, so tasks that block all of its threads delay a reconnection.
+ *
  * <p>Non-linearizable reads prefer the first endpoint if it is the only one or is {@code "ipc"}. Otherwise they are
  * distributed across the cluster.
  *
- * @param endpoints seed nodes as {@code host:port}, from which the client discovers the other members; {@code "ipc"}
+ * @param endpoints seed nodes as UDP {@code host:port} or as URLs, from which the client discovers the other members; {@code "ipc"}
  *     denotes the local node that shares {@code aeronDirectory}
  * @param clientId identity used to deduplicate writes, which no other client may ever use or guess; 0 generates a random id
  * @param firstSequence sequence number of the first write; see {@link Builder#firstSequence(long)}
  * @param aeronDirectory directory of a running Aeron media driver, or {@code null} to start an embedded one
- * @param tlsCa PEM file of the CA certificates that nodes are verified against, or {@code null} for plain text
+ * @param tlsCa PEM file of the CA certificates that nodes are verified against, or {@code null} for plain text,
+ *     and with HTTPS for the JDK's trusted CAs
  * @param requestTimeout time limit for a request, including retries
  * @param connectTimeout maximum time that {@link GrapeClient#connect} waits for a node to respond
  * @param attemptTimeout initial time to wait for a response before resending a request
@@ -80,7 +86,11 @@ public record ClientConfig(
             throw invalid("endpoints", "specify at least one node as host:port");
         }
         for (String endpoint : endpoints) {
-            if (!endpoint.equals(ClientNetwork.IPC_ENDPOINT)) {
+            if (RelayUrl.isUrl(endpoint) != RelayUrl.isUrl(endpoints.getFirst())) {
+                throw invalid("endpoints", "URLs cannot be mixed with host:port; give only one kind");
+            } else if (RelayUrl.isUrl(endpoint)) {
+                RelayUrl.parse(endpoint);
+            } else if (!endpoint.equals(ClientNetwork.IPC_ENDPOINT)) {
                 checkEndpoint(endpoint);
             } else if (aeronDirectory == null) {
                 throw invalid(
@@ -104,7 +114,7 @@ public record ClientConfig(
     private static void checkEndpoint(String endpoint) {
         int colon = endpoint.lastIndexOf(':');
         if (colon < 1 || endpoint.indexOf('|') >= 0) {
-            throw invalid("endpoints", "'" + endpoint + "' is not host:port");
+            throw invalid("endpoints", "'" + endpoint + "' is not host:port, or a URL such as http://localhost:6333");
         }
         try {
             int port = Integer.parseInt(endpoint.substring(colon + 1));
@@ -113,7 +123,9 @@ public record ClientConfig(
             }
         } catch (NumberFormatException cause) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "endpoints: '" + endpoint + "' is not host:port", cause);
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "endpoints: '" + endpoint + "' is not host:port, or a URL such as http://localhost:6333",
+                    cause);
         }
     }
 
@@ -135,7 +147,7 @@ public record ClientConfig(
     /**
      * Creates a configuration with default settings.
      *
-     * @param endpoints one or more seed nodes as {@code host:port}
+     * @param endpoints one or more seed nodes as {@code host:port}, or their URLs
      * @return the configuration
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if no endpoint is given or one is malformed
      */
@@ -188,7 +200,7 @@ public record ClientConfig(
         /**
          * Adds a seed node.
          *
-         * @param endpoint the node's address as {@code host:port}
+         * @param endpoint the node's address as {@code host:port}, or its URL
          * @return this builder
          */
         public Builder endpoint(String endpoint) {
@@ -210,7 +222,7 @@ public record ClientConfig(
         /**
          * Adds several seed nodes.
          *
-         * @param values the nodes' addresses as {@code host:port}
+         * @param values the nodes' addresses as {@code host:port}, or their URLs
          * @return this builder
          */
         public Builder endpoints(List<String> values) {
@@ -222,7 +234,7 @@ public record ClientConfig(
          * Restricts the client to one node, replacing any endpoints added earlier. Requests that require the leader
          * fail with {@code NOT_LEADER} if that node is a follower.
          *
-         * @param endpoint the node's address as {@code host:port}
+         * @param endpoint the node's address as {@code host:port}, or its URL
          * @return this builder
          */
         public Builder pinnedEndpoint(String endpoint) {
@@ -272,6 +284,8 @@ public record ClientConfig(
          * Enables TLS 1.3. A node's certificate must be signed by one of the given CAs, and name the host under which
          * the node is addressed. Changes to the file take effect without a new client.
          *
+         * <p>With a URL, the scheme decides about TLS. The file is read once, and replaces the CAs that the JDK trusts.
+         *
          * @param value a PEM file of CA certificates, or {@code null} (the default) for plain text
          * @return this builder
          */
@@ -307,7 +321,7 @@ public record ClientConfig(
          * Sets how long to wait for a response before resending a request. The wait doubles with each attempt, up to
          * eight times this value, and each full MiB of the request adds this value once more.
          *
-         * @param value a positive duration; the default is 1 second
+         * @param value a positive duration; the default is 1 second, and with URLs the minimum is 3 seconds
          * @return this builder
          */
         public Builder attemptTimeout(Duration value) {

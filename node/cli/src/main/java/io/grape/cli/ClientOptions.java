@@ -29,10 +29,10 @@ final class ClientOptions {
     @Option(
             names = {"-e", "--endpoints"},
             split = ",",
-            paramLabel = "HOST:PORT",
-            defaultValue = "localhost:9410",
-            description = "Comma-separated node addresses; other nodes are discovered automatically. "
-                    + "Default: ${DEFAULT-VALUE}")
+            paramLabel = "ADDRESS",
+            defaultValue = "${env:GRAPE_ENDPOINTS:-localhost:9410}",
+            description = "URL of any node or of a proxy, such as http://localhost:6333, or a node's UDP HOST:PORT. "
+                    + "Default: the environment variable GRAPE_ENDPOINTS, or else localhost:9410")
     private List<String> endpoints = List.of();
 
     @Option(
@@ -54,7 +54,7 @@ final class ClientOptions {
             paramLabel = "FILE",
             defaultValue = "${env:GRAPE_TLS_CA}",
             description =
-                    "Use TLS, and trust the CA certificates in this PEM file. Default: the environment variable GRAPE_TLS_CA")
+                    "Trust the CA certificates in this PEM file, and with UDP, use TLS. Default: the environment variable GRAPE_TLS_CA")
     private @Nullable Path tlsCa;
 
     /** Returns the API key in the file, else the one in the environment, else an empty array. */

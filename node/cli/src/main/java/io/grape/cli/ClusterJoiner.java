@@ -40,13 +40,13 @@ final class ClusterJoiner {
      * Joins a cluster. Local problems are detected first, so that a node that cannot start is not registered.
      *
      * @param local the node's own configuration
-     * @param seeds endpoints of any members
+     * @param addresses endpoints or URLs of any members
      * @param host the node's address, or null to use the one that routes to the seeds
      * @param port the node's port, or null to use the first free one from the default, or on loopback from the seed's
      * @param apiKey an admin key, or empty if the cluster requires none
      */
     static void join(
-            NodeConfig local, List<String> seeds, @Nullable String host, @Nullable Integer port, byte[] apiKey) {
+            NodeConfig local, List<String> addresses, @Nullable String host, @Nullable Integer port, byte[] apiKey) {
         Path directory = local.dataDirectory();
         if (DataDirectory.isInitialized(directory)) {
             throw invalid(directory + " holds a node that was not started with --join; choose an empty directory"
@@ -56,13 +56,14 @@ final class ClusterJoiner {
             throw invalid("an API key was given, but this node would accept clients without one; set security.keys-file"
                     + " to a copy of the cluster's keys file, or GRAPE_SERVER_API_KEY to its key");
         }
-        String address = host == null ? SourceAddress.selectFor(seeds) : host;
         ClientConfig.Builder connection = ClientConfig.builder()
-                .endpoints(seeds)
+                .endpoints(addresses)
                 .tlsCa(local.operation().security().tlsCa())
                 .connectTimeout(TIMEOUT)
                 .requestTimeout(TIMEOUT)
                 .credentials(apiKey);
+        List<String> seeds = addresses.getFirst().contains("://") ? udpEndpoints(connection.build()) : addresses;
+        String address = host == null ? SourceAddress.selectFor(seeds) : host;
         String bind = local.aeron().bind();
         int firstPort = port == null ? NodeConfig.DEFAULT_PORT : port;
         ServedNode.checkExposure(local, bind == null ? address + ":" + firstPort : bind);
@@ -90,6 +91,15 @@ final class ClusterJoiner {
         } catch (IOException ex) {
             throw new GrapeException(
                     ErrorCode.IO_FAILURE, "cannot write to " + directory + ": " + IoErrors.reason(ex), ex);
+        }
+    }
+
+    /** A member uses UDP, so its address must route to the other members rather than to a proxy. */
+    private static List<String> udpEndpoints(ClientConfig connection) {
+        try (GrapeClient client = GrapeClient.connect(connection)) {
+            return client.memberIds().stream()
+                    .map(client.memberEndpoints()::get)
+                    .toList();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.cli.log.LogConfigurator;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.RuntimeCheck;
@@ -17,8 +18,11 @@ import java.util.ServiceLoader;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IExecutionStrategy;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.RunLast;
 import picocli.CommandLine.Spec;
 
 /**
@@ -87,11 +91,15 @@ public final class GrapeCli implements Runnable {
         } catch (GrapeException ex) {
             System.exit(reportError(ex, err));
         }
-        System.exit(run(out, err, args));
+        System.exit(run(out, err, GrapeCli::executeAsProcess, args));
     }
 
     /** Runs one command and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
+        return run(out, err, new RunLast(), args);
+    }
+
+    private static int run(PrintWriter out, PrintWriter err, IExecutionStrategy execution, String... args) {
         if (isPlainServe(args)) {
             return serve(Path.of(args[2]), out, err);
         }
@@ -99,10 +107,19 @@ public final class GrapeCli implements Runnable {
         complete(root);
         return root.setOut(out)
                 .setErr(err)
+                .setExecutionStrategy(execution)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpAutoWidth(true)
                 .setExecutionExceptionHandler((failure, command, parsed) -> reportError(failure, command.getErr()))
                 .execute(args);
+    }
+
+    /** Only a command that has the JVM to itself may change the log levels. */
+    private static int executeAsProcess(ParseResult parsed) {
+        if (parsed.asCommandLineList().getLast().getCommandSpec().findOption("--endpoints") != null) {
+            LogConfigurator.omitTransportWarnings();
+        }
+        return new RunLast().execute(parsed);
     }
 
     private static void complete(CommandLine command) {

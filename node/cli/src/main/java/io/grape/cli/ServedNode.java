@@ -26,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -158,6 +159,11 @@ public final class ServedNode implements Host, AutoCloseable {
     @Override
     public int nodeId() {
         return nodeId;
+    }
+
+    @Override
+    public Map<Integer, String> memberEndpoints() {
+        return node == null ? Map.of() : node().memberEndpoints();
     }
 
     @Override

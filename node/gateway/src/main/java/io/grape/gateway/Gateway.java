@@ -11,6 +11,7 @@ import io.grape.gateway.core.Host;
 import io.grape.gateway.grpc.GrpcServer;
 import io.grape.gateway.http.HttpServer;
 import io.grape.gateway.http.Route;
+import io.grape.gateway.relay.Relay;
 import io.grape.gateway.rest.RestRoutes;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
@@ -63,7 +64,9 @@ public final class Gateway implements AutoCloseable {
 
     private synchronized void open() {
         closers.push(backend::close);
-        HttpServer http = HttpServer.start(settings, backend, routes(backend));
+        Relay relay = new Relay(backend.host(), settings.limits());
+        closers.push(relay::close);
+        HttpServer http = HttpServer.start(settings, backend, routes(backend, relay));
         closers.push(http::close);
         httpPort = http.port();
 
@@ -73,9 +76,10 @@ public final class Gateway implements AutoCloseable {
     }
 
     /** Returns the route table of the HTTP server. */
-    static List<Route> routes(Backend backend) {
+    static List<Route> routes(Backend backend, Relay relay) {
         List<Route> routes = new ArrayList<>(RestRoutes.of(backend.host()));
         routes.addAll(new AdminRoutes(backend.host()).routes());
+        routes.add(relay.route());
         routes.addAll(ConsoleRoutes.routes());
         return routes;
     }

@@ -26,8 +26,6 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.PinAction;
 import io.grape.codecs.sbe.PlacementOperation;
 import io.grape.codecs.sbe.RebalanceOperation;
-import io.grape.gateway.core.Backend;
-import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.grpc.GrpcAttacks;
 import io.grape.gateway.http.Route;
 import io.grape.model.Point;
@@ -111,7 +109,8 @@ abstract class ScopeIsolationTest {
             "GET /grape/v1/collections",
             "GET /grape/v1/dropped",
             "POST /grape/v1/filter",
-            "GET /grape/v1/caller");
+            "GET /grape/v1/caller",
+            "GET /relay");
 
     TwoScopes scopes;
 
@@ -129,7 +128,7 @@ abstract class ScopeIsolationTest {
     }
 
     Stream<Named<Route>> routes() {
-        return Gateway.routes(new Backend(scopes.cluster.host(0), GatewaySettings.Limits.defaults())).stream()
+        return scopes.cluster.routes().stream()
                 .filter(route -> route.role() != null && !route.path().endsWith("openapi.yaml"))
                 .map(route -> Named.of(route.method() + " " + route.path(), route));
     }

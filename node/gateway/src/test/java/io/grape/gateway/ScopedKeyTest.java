@@ -10,8 +10,6 @@ import io.grape.client.collection.Consistency;
 import io.grape.client.collection.Position;
 import io.grape.client.feed.Change;
 import io.grape.codecs.Role;
-import io.grape.gateway.core.Backend;
-import io.grape.gateway.core.GatewaySettings;
 import io.grape.model.Point;
 import io.grape.model.json.Trees;
 import io.grape.model.query.QueryRequest;
@@ -67,8 +65,8 @@ class ScopedKeyTest {
 
     @Test
     void onlyRoutesAboutCollectionsAdmitScopedKeys() {
-        String aboutCollections = "/(collections|aliases|grape/v1/(caller|collections|dropped|filter|openapi)).*";
-        assertThat(Gateway.routes(new Backend(cluster.host(0), GatewaySettings.Limits.defaults())))
+        String aboutCollections = "/(collections|aliases|relay|grape/v1/(caller|collections|dropped|filter|openapi)).*";
+        assertThat(cluster.routes())
                 .filteredOn(route -> route.role() != null)
                 .allSatisfy(route -> assertThat(route.access().allowsScopedKeys())
                         .as(route.path())

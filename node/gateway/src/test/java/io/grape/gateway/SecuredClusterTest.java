@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.codecs.Role;
 import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Backend;
-import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.http.Route;
 import io.grape.model.json.Trees;
 import io.grape.node.GrapeNode;
@@ -74,7 +73,7 @@ class SecuredClusterTest {
 
     @Test
     void everyRouteRequiresItsRole() {
-        List<Route> routes = Gateway.routes(new Backend(cluster.host(0), GatewaySettings.Limits.defaults()));
+        List<Route> routes = cluster.routes();
         int notImplemented = 0;
         for (Route route : routes) {
             Role required = requiredRole(route);

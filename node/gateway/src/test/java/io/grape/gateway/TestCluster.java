@@ -5,8 +5,11 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Host;
+import io.grape.gateway.http.Route;
+import io.grape.gateway.relay.Relay;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.testing.Wait;
@@ -162,6 +165,11 @@ public final class TestCluster implements AutoCloseable {
         }
 
         @Override
+        public Map<Integer, String> memberEndpoints() {
+            return node(id).memberEndpoints();
+        }
+
+        @Override
         public int nodeId() {
             return id;
         }
@@ -224,6 +232,12 @@ public final class TestCluster implements AutoCloseable {
             StatusPages.Page page = node(id).statusPages().get(path, query);
             return new Host.Page(page.status(), page.contentType(), page.body());
         }
+    }
+
+    /** Returns the route table of a gateway. */
+    List<Route> routes() {
+        GatewaySettings.Limits limits = GatewaySettings.Limits.defaults();
+        return Gateway.routes(new Backend(host(0), limits), new Relay(host(0), limits));
     }
 
     public GrapeNode node(int id) {

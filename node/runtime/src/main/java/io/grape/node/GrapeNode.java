@@ -1,6 +1,7 @@
 package io.grape.node;
 
 import io.grape.client.ClientConfig;
+import io.grape.cluster.MemberConfig;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
@@ -15,10 +16,12 @@ import io.grape.store.group.HostedGroups;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -211,6 +214,12 @@ public final class GrapeNode implements AutoCloseable {
                 .ipc(driverDirectory())
                 .localLink(requireStarted().localLink())
                 .tlsCa(config.operation().security().tlsCa());
+    }
+
+    /** Returns the endpoint of each member by node id, as this node announces them to clients. */
+    public Map<Integer, String> memberEndpoints() {
+        return requireStarted().nodes().members().stream()
+                .collect(Collectors.toMap(MemberConfig::nodeId, MemberConfig::endpoint));
     }
 
     private NodeBuilder.Started requireStarted() {

@@ -31,6 +31,7 @@ import io.grape.raft.pipeline.JournalMaintenance;
 import io.grape.raft.pipeline.PipelineConfig;
 import io.grape.raft.pipeline.ReadySlots;
 import io.grape.server.ClusterIdFilter;
+import io.grape.server.ClusterNodes;
 import io.grape.server.EndpointAnnouncer;
 import io.grape.server.PeerDiscovery;
 import io.grape.server.PeerLink;
@@ -103,7 +104,7 @@ final class NodeBuilder {
     private static final int SPLIT_ARENA_BYTES = 4 << 20;
 
     /** What remains accessible of a node that has started. */
-    record Started(LocalReplicas replicas, Path driverDirectory, LocalLink localLink) {}
+    record Started(LocalReplicas replicas, Path driverDirectory, LocalLink localLink, ClusterNodes nodes) {}
 
     /** The files and sockets of a node. */
     private record Opened(
@@ -167,7 +168,7 @@ final class NodeBuilder {
         };
         var link = new LocalReads(
                 node.groups(), opened.authenticator(), node.barriers(), ingress, workers, telemetry.requests());
-        return new Started(opened.storage().replicas(), opened.transport().aeronDirectory(), link);
+        return new Started(opened.storage().replicas(), opened.transport().aeronDirectory(), link, node.nodes());
     }
 
     private Opened open() {

@@ -12,6 +12,7 @@ public final class RuntimeCheck {
             "java.logging",
             "java.management",
             "java.naming",
+            "java.net.http",
             "java.sql",
             "java.xml",
             "jdk.compiler",

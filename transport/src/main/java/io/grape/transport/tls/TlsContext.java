@@ -159,6 +159,17 @@ public final class TlsContext {
         return engine;
     }
 
+    /** Returns a context for HTTPS clients that trusts only the CA file's current certificates. */
+    public SSLContext httpsClientContext() {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {material().trustManager()}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("the JDK does not provide TLS", e);
+        }
+    }
+
     /** Returns a key manager that presents the current certificate in each handshake. */
     public KeyManager keyManager() {
         return new ReloadingKeyManager();

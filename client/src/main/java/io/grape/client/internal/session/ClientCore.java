@@ -10,6 +10,7 @@ import io.grape.shards.ShardTable;
 import io.grape.transport.driver.WakeableIdleStrategy;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -151,8 +152,7 @@ public final class ClientCore implements AutoCloseable {
         } catch (TimeoutException timeout) {
             throw new GrapeException(
                     ErrorCode.TIMED_OUT,
-                    "no node responded at " + config.endpoints()
-                            + "; check that the nodes are running and that UDP traffic is allowed in both directions",
+                    Objects.requireNonNullElseGet(network.problem(), config::describeSilence),
                     timeout);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

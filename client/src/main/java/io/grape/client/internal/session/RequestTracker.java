@@ -671,7 +671,9 @@ final class RequestTracker implements SessionPool.Listener {
                     .append(": ")
                     .append(slot.lastMessage);
         }
-        return message.append(sessions.describeForeignNodes()).toString();
+        return message.append(sessions.describeForeignNodes())
+                .append(sessions.describeNetwork())
+                .toString();
     }
 
     private static String rejectedKeyMessage(NodeSession session) {

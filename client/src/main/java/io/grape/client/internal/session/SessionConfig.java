@@ -1,5 +1,7 @@
 package io.grape.client.internal.session;
 
+import io.grape.transport.Channels;
+import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
@@ -63,5 +65,22 @@ public record SessionConfig(
     /** Returns whether a node may decide the client's cluster. A client of only its local node, such as a gateway, follows that. */
     boolean mayBindThrough(String endpoint) {
         return endpoint.equals(ClientNetwork.IPC_ENDPOINT) || !endpoints.equals(List.of(ClientNetwork.IPC_ENDPOINT));
+    }
+
+    /** Explains that no seed has opened a session. May block for a DNS lookup. */
+    String describeSilence() {
+        String first = endpoints.getFirst();
+        String advice;
+        if (first.equals(ClientNetwork.IPC_ENDPOINT) || RelayUrl.isUrl(first)) {
+            advice = "the node may be starting, or have reached limits.max-sessions; see its log";
+        } else if (endpoints.stream()
+                .allMatch(endpoint -> new InetSocketAddress(Channels.host(endpoint), 0).isUnresolved())) {
+            advice = "no host name resolves; check the spelling";
+        } else {
+            advice = "check that the nodes are running and that UDP traffic is allowed in both directions."
+                    + " For an HTTP port, give a URL such as http://"
+                    + (first.endsWith(":9410") ? first.replace(":9410", ":6333") : first);
+        }
+        return "no node responded at " + endpoints + "; " + advice;
     }
 }

@@ -230,6 +230,8 @@ final class SessionPool {
             duplicate.close();
             sessions.remove(duplicate);
             if (duplicate.equals(session)) {
+                // Behind a load balancer, this seed may have been the session with another node until now.
+                openMissingSessions(nowNs);
                 return;
             }
         }
@@ -292,6 +294,12 @@ final class SessionPool {
         return true;
     }
 
+    /** Returns a clause for error messages that says why a link is down, or an empty string. */
+    String describeNetwork() {
+        String problem = network.problem();
+        return problem == null ? "" : "; " + problem;
+    }
+
     /** Returns a clause for error messages that names the nodes of other clusters, or an empty string. */
     String describeForeignNodes() {
         List<String> endpoints = sessions.stream()
@@ -314,13 +322,17 @@ final class SessionPool {
     }
 
     private void reject(NodeSession session, ErrorCode code, String message, long nowNs) {
-        LOG.warn("Session rejected: endpoint={} code={} reason={}", session.endpoint(), code, message);
         suspend(session, nowNs, "rejected");
         if (code == ErrorCode.AUTHENTICATION_FAILED && listener != null) {
             listener.onCredentialRejected(session, session.onCredentialRejected());
         }
-        if (code == ErrorCode.AUTHENTICATION_FAILED || code == ErrorCode.UNSUPPORTED_VERSION) {
+        boolean isPermanent = code == ErrorCode.AUTHENTICATION_FAILED || code == ErrorCode.UNSUPPORTED_VERSION;
+        if (isPermanent) {
             view.firstSession.completeExceptionally(new GrapeException(code, message));
+        }
+        // Otherwise the caller receives the error.
+        if (!view.firstSession.isCompletedExceptionally()) {
+            LOG.warn("Session rejected: endpoint={} code={} reason={}", session.endpoint(), code, message);
         }
     }
 

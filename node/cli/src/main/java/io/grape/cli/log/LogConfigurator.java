@@ -15,6 +15,7 @@ import io.grape.platform.QuietScope;
 import io.grape.server.security.AuditLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /**
@@ -84,6 +85,14 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
                 Object[] arguments,
                 Throwable cause) {
             return QuietScope.isActive() ? FilterReply.DENY : FilterReply.NEUTRAL;
+        }
+    }
+
+    /** Omits the transport's warnings, unless a level is set. A command reports a failure to connect itself, in one line. */
+    public static void omitTransportWarnings() {
+        if (System.getenv("GRAPE_LOG_LEVEL") == null
+                && LoggerFactory.getLogger("io.grape.transport") instanceof ch.qos.logback.classic.Logger transport) {
+            transport.setLevel(Level.ERROR);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.health.ShardView;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ public interface Host {
 
     /** Returns the id of the node. */
     int nodeId();
+
+    /** Returns the UDP endpoint of each member by node id, or nothing while the node is starting. */
+    Map<Integer, String> memberEndpoints();
 
     /** Returns the node's view of the shards, or null while it is starting. */
     @Nullable

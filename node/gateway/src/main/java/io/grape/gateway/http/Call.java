@@ -7,6 +7,8 @@ import io.grape.gateway.core.SnapshotOperations;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.eclipse.jetty.websocket.core.FrameHandler;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -42,6 +44,14 @@ public interface Call {
 
     /** Returns the request's share of the limits, once it has been admitted. */
     Admission.Permit permit();
+
+    /**
+     * Turns the connection into a WebSocket. The route must return the result.
+     *
+     * @param handler called only if the request asks for a WebSocket; may throw to refuse it
+     * @throws io.grape.gateway.core.ApiException with 426 if it does not
+     */
+    Reply upgrade(Supplier<FrameHandler> handler);
 
     /** Waits until the heap has space for a result of the given estimated size. */
     void reserve(long heapBytes);

@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 import org.eclipse.jetty.http.HttpException;
@@ -38,6 +39,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.Fields;
+import org.eclipse.jetty.websocket.core.FrameHandler;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.JsonNode;
@@ -127,6 +129,7 @@ final class Dispatcher extends Handler.Abstract {
         private @Nullable Role role;
         private Admission.@Nullable Permit permit;
         private @Nullable Operations operations;
+        private @Nullable FrameHandler webSocket;
 
         Exchange(Request request) {
             this.request = request;
@@ -141,6 +144,10 @@ final class Dispatcher extends Handler.Abstract {
             slowClients.suspend(connection);
             try {
                 send(response);
+                if (webSocket != null) {
+                    WebSockets.accept(webSocket, clientTimeout, request, response, callback);
+                    return;
+                }
                 slowClients.start(connection, State.TRANSFERRING);
                 discardBody();
                 slowClients.start(connection, State.IDLE);
@@ -159,6 +166,10 @@ final class Dispatcher extends Handler.Abstract {
             try {
                 Reply reply = reply();
                 slowClients.start(connection, State.TRANSFERRING);
+                if (webSocket != null) {
+                    observation.finish(Integer.toString(reply.status()), Outcome.ofHttpStatus(reply.status()));
+                    return;
+                }
                 setHeaders(response, reply);
                 browsers.corsHeaders(request.getHeaders().get(HttpHeader.ORIGIN))
                         .forEach(response.getHeaders()::put);
@@ -376,6 +387,13 @@ final class Dispatcher extends Handler.Abstract {
         @Override
         public Admission.Permit permit() {
             return admit();
+        }
+
+        @Override
+        public Reply upgrade(Supplier<FrameHandler> handler) {
+            WebSockets.requireUpgrade(request);
+            webSocket = handler.get();
+            return Reply.text(101, "");
         }
 
         @Override
