@@ -1,6 +1,6 @@
 """Serves all-MiniLM-L6-v2 behind OpenAI's embeddings API, on loopback. The argument is the port, by default 8080.
 
-Needs: pip install huggingface-hub onnxruntime tokenizers
+Needs: pip install huggingface-hub onnxruntime 'tokenizers>=1'
 """
 
 import json
@@ -10,19 +10,17 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import numpy as np
 import onnxruntime
 from huggingface_hub import hf_hub_download
-from tokenizers import Tokenizer
+from tokenizers import Padding, Tokenizer, Truncation
 
 REPOSITORY = "Xenova/all-MiniLM-L6-v2"
 
-tokenizer = Tokenizer.from_file(hf_hub_download(REPOSITORY, "tokenizer.json"))
-tokenizer.enable_truncation(256)
-tokenizer.enable_padding()
+tokenizer = Tokenizer.from_file(hf_hub_download(REPOSITORY, "tokenizer.json")).compile()
 model = onnxruntime.InferenceSession(hf_hub_download(REPOSITORY, "onnx/model.onnx"))
 
 
 def embed(texts: list[str]) -> np.ndarray:
     """Returns the mean of each text's token vectors, scaled to length 1."""
-    encodings = tokenizer.encode_batch(texts)
+    encodings = tokenizer.encode_batch(texts, padding=Padding(), truncation=Truncation(256))
     ids = np.array([encoding.ids for encoding in encodings], dtype=np.int64)
     mask = np.array([encoding.attention_mask for encoding in encodings], dtype=np.int64)
     tokens = model.run(None, {"input_ids": ids, "attention_mask": mask, "token_type_ids": np.zeros_like(ids)})[0]

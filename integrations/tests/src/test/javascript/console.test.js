@@ -138,7 +138,7 @@ test('finds similar points beyond the filter', async () => {
   await enter('Filter', "text = 'king'");
   await see('1–1 of 1 point');
   await press('Find similar to');
-  await see('"queen"', card('Query'));
+  await see(/^queen$/, card('Query'));
 });
 
 test('projects onto the directions of greatest variance', async () => {
@@ -159,6 +159,12 @@ test('asks before it drops a collection', async () => {
   await button('Drop collection sample').click();
   await answer('Drop collection', 'Drop');
   await see('There are no collections yet');
+});
+
+test('counts no dropped points in the shards', async () => {
+  await open('Shards');
+  await page.waitForFunction(() => document.querySelector('.map')?.innerText.match(/^0 points/gm)?.length === 3);
+  await open('Collections');
 });
 
 test('brings back a dropped collection', async () => {
@@ -215,7 +221,7 @@ test('shows the schema of a new collection', async () => {
 });
 
 test('pages through 64-bit ids', async () => {
-  const payload = (n) => JSON.stringify({ title: n === 3 ? MARKUP.repeat(3) : `Film ${n}`, year: 2000 + n });
+  const payload = (n) => JSON.stringify({ title: n === 3 ? MARKUP.repeat(7) : `Film ${n}`, year: 2000 + n });
   const points = Array.from({ length: 12 }, (_, n) => `{"id": ${idOf(n)}, "vector": [${n * n}, 0], "payload": ${payload(n)}}`);
   await send('PUT', `${COLLECTION}/points`, `{"points": [${points}]}`);
   await press('Apply filter');
@@ -234,7 +240,7 @@ test('filters points and escapes payloads', async () => {
   await enter('Filter', 'year between 2003 and 2004');
   await see('1–2 of 2 points');
   await page.locator('summary').press('Enter');
-  await see(MARKUP.repeat(3), page.locator('details pre'));
+  await see(MARKUP.repeat(7), page.locator('details pre'));
   equal(await page.locator('main img, main script').count(), 0);
 });
 
@@ -350,6 +356,53 @@ test('downloads and uploads a snapshot', async () => {
   deepEqual(await result('POST', '/collections/copy/points/count', '{}'), { count: 10 });
 });
 
+test('searches by text and shows the fields of a payload', async () => {
+  await send('PUT', '/collections/notes', '{"vectors": {"meaning": {"size": 2, "distance": "Cosine"}}, "sparse_vectors": {"words": {"modifier": "idf"}}}');
+  const points = ['a banana and a papaya', 'too cool for school', `A long note. ${'It goes on and on. '.repeat(30)}`].map((text, id) => ({
+    id,
+    vector: { meaning: { text, model: 'vowels' }, words: { text, model: 'qdrant/bm25' } },
+    payload: { text, tags: ['fruit', 'note'], source: { file: 'notes.md', page: id + 1 } },
+  }));
+  await send('PUT', '/collections/notes/points', JSON.stringify({ points }));
+  await open('Collections');
+  await open('notes');
+  await see('vowels', card('Vectors'));
+  await see('1–3 of 3 points');
+  deepEqual(await card('Points').locator('dl').first().locator('> *').allTextContents(),
+    ['text', 'a banana and a papaya', 'tags', '["fruit", "note"]', 'source.file', 'notes.md', 'source.page', '1']);
+  for (const [method, text, hits, best] of [['Meaning: meaning', 'aaa', '3 hits', '0'], ['Keywords: words', 'schools', '1 hit', '1'], ['Hybrid', 'cool', '3 hits', '1']]) {
+    await page.getByLabel('Search by', { exact: true }).selectOption(method);
+    await enter('Text to search for', text);
+    await see(hits, card('Query'));
+    equal((await firstColumn('Query'))[0], best, method);
+  }
+});
+
+test('creates, downloads, restores and deletes snapshots', async () => {
+  const count = async (collection) => (await result('POST', `/collections/${encodeURIComponent(collection)}/points/count`, '{}')).count;
+  await open('Snapshots');
+  await open(NAME);
+  await button('Create snapshot').click();
+  await answer('New snapshot', 'Create', { timeout: 120_000 });
+  const [, name] = (await page.locator('.notice.green').textContent()).match(/^Created (.*)\.$/);
+  const [download] = await Promise.all([page.waitForEvent('download'), button(`Download ${name}`).click()]);
+  await send('PUT', `${COLLECTION}/points`, '{"points": [{"id": 1, "vector": [1, 1]}]}');
+  await button(`Restore ${name}`).click();
+  await answer('Restore', 'Restore', { timeout: 120_000 });
+  equal(await count(NAME), 10);
+  await screenshot('snapshots');
+  await button(`Delete ${name}`).click();
+  await answer('Delete', 'Delete');
+  await button(`Delete ${name}`).waitFor({ state: 'hidden' });
+
+  await page.getByRole('textbox', { name: 'Collection' }).fill('restored');
+  await press('Show snapshots');
+  await button('Restore from a file', card('Snapshots of restored')).click();
+  await dialog('from a file').getByLabel('Snapshot file').setInputFiles(await download.path());
+  await answer('from a file', 'Restore', { timeout: 120_000 });
+  equal(await count('restored'), 10);
+});
+
 test('deletes a point only under its own shard key', async () => {
   for (const key of ['a', 'b']) {
     await send('PUT', '/collections/tenants/shards', `{"shard_key": "${key}"}`);
@@ -399,7 +452,7 @@ test('fits a narrow window', async () => {
   const overflow = () => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
   equal(await overflow(), 0);
   await screenshot('narrow collection');
-  for (const [link, text] of [['REST', 'Send request'], ['Shards', 'Group 1'], ['Cluster', '3 of 3']]) {
+  for (const [link, text] of [['Snapshots', 'Create snapshot'], ['REST', 'Send request'], ['Shards', 'Group 1'], ['Cluster', '3 of 3']]) {
     await open(link);
     await see(text);
     equal(await overflow(), 0, link);

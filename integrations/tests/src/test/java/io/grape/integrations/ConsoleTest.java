@@ -2,6 +2,8 @@ package io.grape.integrations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import io.grape.cli.GrapeCli;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.ClusterSpec;
@@ -9,10 +11,14 @@ import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.Role;
+import io.grape.model.json.Trees;
 import io.grape.platform.JavaCommand;
 import io.grape.server.security.ApiKey;
 import io.grape.server.security.KeyFile;
 import io.grape.shards.health.ClusterHealth;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -21,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,7 +46,13 @@ class ConsoleTest {
         ApiKey.Generated scoped = ApiKey.generate("scoped", Role.READ, List.of("strict"), new SecureRandom());
         Path keys = directory.resolve("keys");
         KeyFile.write(keys, List.of(admin.key(), writer.key(), reader.key(), scoped.key()));
-        List<String> program = new ArrayList<>(List.of("env", "GRAPE_SECURITY_KEYS_FILE=" + keys));
+        HttpServer model = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        model.createContext("/embeddings", ConsoleTest::countVowels);
+        model.start();
+        String models =
+                "[{name: vowels, url: 'http://127.0.0.1:" + model.getAddress().getPort() + "'}]";
+        List<String> program =
+                new ArrayList<>(List.of("env", "GRAPE_SECURITY_KEYS_FILE=" + keys, "GRAPE_EMBEDDING_MODELS=" + models));
         String home = "-Dgrape.home=" + Path.of("../..").toAbsolutePath();
         program.addAll(JavaCommand.of(GrapeCli.class.getName(), List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", home)));
 
@@ -65,6 +78,25 @@ class ConsoleTest {
 
             assertThat(Programs.node(environment, "src/test/javascript/console.test.js"))
                     .containsPattern("pass [1-9]");
+        } finally {
+            model.stop(0);
+        }
+    }
+
+    /** An embedding model whose two dimensions count the letters a and o. */
+    private static void countVowels(HttpExchange exchange) throws IOException {
+        byte[] body = Trees.fromJson(exchange.getRequestBody().readAllBytes())
+                .path("input")
+                .valueStream()
+                .map(text -> "{\"embedding\": [%d, %d]}"
+                        .formatted(
+                                text.asString().replaceAll("[^a]", "").length(),
+                                text.asString().replaceAll("[^o]", "").length()))
+                .collect(Collectors.joining(",", "{\"data\": [", "]}"))
+                .getBytes(StandardCharsets.UTF_8);
+        try (exchange) {
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
         }
     }
 

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs docs/tutorial-text.md with the real all-MiniLM-L6-v2, and compares the output. Only addresses are replaced. */
+/** Runs docs/tutorial-text.md with the real all-MiniLM-L6-v2, and compares the output. The commands use a URL. */
 class TextTutorialTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String PYTHON =
@@ -76,7 +76,7 @@ class TextTutorialTest {
             commands =
                     List.of(List.of(PYTHON, "-c", code), List.of(PYTHON, "-c", code.replace("cloud_inference", grpc)));
         } else {
-            String grape = "grape() { '" + String.join("' '", GRAPE) + "' \"$@\" -e " + cluster.endpoint(1) + "; }\n";
+            String grape = "grape() { '" + String.join("' '", GRAPE) + "' \"$@\" -e " + cluster.httpUrl(1) + "; }\n";
             String script = code.replace("./grape", "grape")
                     .replace("curl", "curl -sS")
                     .replace("integrations/", ROOT + "/integrations/");

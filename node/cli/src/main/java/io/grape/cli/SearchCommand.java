@@ -146,6 +146,10 @@ final class SearchCommand extends PointsCommand {
         if (k < 1) {
             throw new GrapeException(ErrorCode.INVALID_K, "-k is " + k + ", but must be at least 1");
         }
+        if (model != null && PointCodec.isBm25(model)) {
+            throw new ArgumentException(
+                    "--model names an embedding model; for BM25, choose a sparse vector with --using");
+        }
         Filter condition = condition();
         PointFormat format = projection.format();
         try (GrapeClient client = options.connect()) {

@@ -2,6 +2,7 @@ package io.grape.gateway.admin;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.collection.QueryResult;
+import io.grape.codecs.Role;
 import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.ApiException;
@@ -84,7 +85,7 @@ public final class AdminRoutes {
                 Route.json(
                         "POST", PREFIX + "/collections/{name}/explain", Access.READ_COLLECTIONS, AdminRoutes::explain),
                 Route.json("POST", PREFIX + "/filter", Access.READ_COLLECTIONS, AdminRoutes::parseFilter),
-                Route.json("GET", PREFIX + "/caller", Access.READ_COLLECTIONS, AdminRoutes::caller),
+                Route.json("GET", PREFIX + "/caller", Access.READ_COLLECTIONS, this::caller),
                 new Route("GET", PREFIX + "/sample", Access.READ_CLUSTER, _ -> sample()),
                 new Route("GET", PREFIX + "/openapi.yaml", Access.READ_COLLECTIONS, _ -> openApi()));
     }
@@ -179,8 +180,15 @@ public final class AdminRoutes {
         return FilterCodec.encode(WhereParser.parse(where));
     }
 
-    private static JsonNode caller(Call call) {
+    private JsonNode caller(Call call) {
+        String snapshots = host.snapshotDirectory()
+                .toAbsolutePath()
+                .normalize()
+                .toUri()
+                .toString()
+                .replaceFirst("/?$", "/");
         return Trees.object()
+                .put("snapshots_url", call.caller().role() == Role.ADMIN ? snapshots : "")
                 .put("role", call.caller().role().name().toLowerCase(Locale.ROOT))
                 .put("scoped", call.caller().isScoped());
     }

@@ -38,7 +38,7 @@ record CollectionSummary(
         }
     }
 
-    record Index(String path, IndexType type) {}
+    record Index(String path, IndexType type, boolean scoring) {}
 
     static CollectionSummary of(CollectionInfo info) {
         StrictMode strict = Objects.requireNonNullElse(StrictMode.of(info.schema()), StrictMode.enabled(false));
@@ -51,7 +51,9 @@ record CollectionSummary(
                 info.schema().columns().stream().map(Vector::of).toList(),
                 info.schema().indexes().entrySet().stream()
                         .map(entry -> new Index(
-                                entry.getKey().toString(), entry.getValue().type()))
+                                entry.getKey().toString(),
+                                entry.getValue().type(),
+                                entry.getValue().scoring()))
                         .sorted(Comparator.comparing(Index::path))
                         .toList(),
                 info.automaticIndexes(),

@@ -235,7 +235,7 @@ paths:
             application/json:
               schema:
                 allOf: [{$ref: '#/components/schemas/Success'}]
-                properties: {result: {type: object, properties: {role: {type: string, enum: [read, write, admin]}, scoped: {type: boolean}}}}
+                properties: {result: {type: object, properties: {role: {type: string, enum: [read, write, admin]}, scoped: {type: boolean}, snapshots_url: {type: string, description: For an administrator; followed by COLLECTION/NAME it is the location of a snapshot}}}}
         default: {$ref: '#/components/responses/Failure'}
   /grape/v1/sample:
     get:
@@ -413,6 +413,7 @@ components:
       properties:
         path: {type: string}
         type: {type: string, enum: [keyword, integer, float, bool, geo, datetime, uuid, text]}
+        scoring: {type: boolean, description: Whether a text index can rank by BM25}
     Explanation:
       type: object
       properties:

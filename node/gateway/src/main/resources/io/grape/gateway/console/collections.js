@@ -8,6 +8,7 @@ import { queryEditor } from './query.js';
 import { hasRole, refreshRole } from './roles.js';
 import { sampleButton } from './sample.js';
 import { createCollectionButton, createIndexButton, dropCollectionButton, dropIndexButton, undropButton } from './schema.js';
+import { snapshotsLink } from './snapshots.js';
 import { badge, card, empty, fill, h, heading, live, loading, muted, patch, progress, stats, table } from './ui.js';
 
 const collectionLink = (name) => `#/collections?${new URLSearchParams({ name })}`;
@@ -78,6 +79,7 @@ function schema({ vectors, indexes: explicit, automatic_indexes: automatic }, cr
       ['Kind', (vector) => vector.kind],
       ['Metric', (vector) => vector.metric],
       ['Type', (vector) => vector.datatype],
+      vectors.some(({ model }) => model) && ['Model', ({ model }) => h('span', { title: model }, model.split(' ')[0] || '–')],
       ['Dimensions', (vector) => (vector.kind === 'sparse' ? '–' : count(vector.dimension)), 'number'])),
     card('Payload indexes', indexes.length === 0 ? empty('None yet. Filters scan the payloads.') : table(indexes,
       ['Path', (index) => h('code', {}, index.path)],
@@ -92,11 +94,11 @@ function strictLimits({ enabled, ...limits }) {
 }
 
 /** `allowed` lowers a number of points to what strict mode lets one request return. */
-function pointTools(path, vectors, allowed, signal) {
+function pointTools(path, collection, allowed, signal) {
   const open = pointOpener(path, () => tools.forEach((tool) => tool.reload()), signal);
-  const editor = queryEditor(path, vectors, { open, allowed }, signal);
+  const editor = queryEditor(path, collection, { open, allowed }, signal);
   const browser = pointBrowser(path, { open, allowed, findSimilar: editor.findSimilar, onSelected: () => plot.reload() }, signal);
-  const plot = vectorPlot(path, vectors, { open, allowed, selection: browser.selection }, signal);
+  const plot = vectorPlot(path, collection.vectors, { open, allowed, selection: browser.selection }, signal);
   const tools = [browser, plot, editor];
   return tools.map((tool) => tool.element);
 }
@@ -125,12 +127,12 @@ export function collectionPage(name, signal) {
       strictLimits(collection.strict_mode),
       schema(collection, createIndexButton(path, () => collection.indexes, onAltered), (field) => dropIndexButton(path, field, onAltered)));
     if (!tools.hasChildNodes()) {
-      fill(tools, pointTools(path, collection.vectors, allowed, signal));
+      fill(tools, pointTools(path, collection, allowed, signal));
     }
   }
 
   return [
-    heading(name, h('div.actions', {}, h('a', { href: '#/collections' }, 'All collections'), actions)),
+    heading(name, h('div.actions', {}, h('a', { href: '#/collections' }, 'All collections'), h('a', { href: snapshotsLink(name) }, 'Its snapshots'), actions)),
     live(signal, refresh, overview),
     tools,
   ];

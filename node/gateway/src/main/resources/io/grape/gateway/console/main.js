@@ -5,6 +5,7 @@ import { collectionPage, collectionsPage } from './collections.js';
 import { closeDialogs } from './dialogs.js';
 import { restPage } from './rest.js';
 import { shardsPage } from './shards.js';
+import { snapshotsPage } from './snapshots.js';
 
 const CLUSTER_PAGES = ['#/cluster', '#/shards'];
 
@@ -23,6 +24,8 @@ function route(signal) {
       return [path, shardsPage(signal)];
     case '#/collections':
       return [path, name ? collectionPage(name, signal) : collectionsPage(signal)];
+    case '#/snapshots':
+      return [path, snapshotsPage(name, signal)];
     case '#/rest':
       return [path, restPage(signal)];
     default:

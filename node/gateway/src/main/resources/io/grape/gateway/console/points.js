@@ -1,20 +1,10 @@
 // Browsing the points of a collection.
 import { post } from './api.js';
 import { count, plural, pointId } from './format.js';
-import { card, empty, fill, form, h, loading, muted, presenter, table } from './ui.js';
+import { payloadView } from './payload.js';
+import { card, empty, form, h, loading, presenter, table } from './ui.js';
 
 const PAGE_SIZE = 10;
-const PREVIEW_CHARS = 120;
-
-function payloadCell({ payload }) {
-  const text = JSON.stringify(payload ?? {});
-  if (text.length <= PREVIEW_CHARS) {
-    return text === '{}' ? muted('–') : h('code', {}, text);
-  }
-  const full = h('pre');
-  return h('details', { ontoggle: () => fill(full, JSON.stringify(payload, null, 2)) },
-    h('summary', {}, h('code', {}, `${text.slice(0, PREVIEW_CHARS)}…`)), full);
-}
 
 /** Shows points or hits. Both actions take a point, and findSimilar is optional. */
 export function pointTable(points, open, findSimilar) {
@@ -23,8 +13,8 @@ export function pointTable(points, open, findSimilar) {
       h('button.link', { ariaLabel: `Open point ${pointId(point.id)}`, onclick: () => open(point) }, pointId(point.id))],
     'shard_key' in points[0] && ['Shard key', (point) => h('code', {}, JSON.stringify(point.shard_key))],
     'score' in points[0] && ['Score', (point) => JSON.stringify(point.score), 'number'],
-    ['Payload', payloadCell, 'wide'],
-    points.some((point) => point.vector) && ['Vector', (point) => payloadCell({ payload: point.vector }), 'wide'],
+    ['Payload', (point) => payloadView(point.payload), 'wide'],
+    points.some((point) => point.vector) && ['Vector', (point) => payloadView(Array.isArray(point.vector) ? { '(default)': point.vector } : point.vector), 'wide'],
     findSimilar && ['Action', (point) =>
       h('button.small', { ariaLabel: `Find similar to ${pointId(point.id)}`, onclick: () => findSimilar(point) }, 'Find similar')]);
 }

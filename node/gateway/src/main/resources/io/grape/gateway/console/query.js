@@ -2,6 +2,7 @@
 import { parseVerbatim, post } from './api.js';
 import { count, decimal, plural, vectorName } from './format.js';
 import { pointTable } from './points.js';
+import { textSearch } from './search.js';
 import { badge, card, empty, form, h, muted, presenter, submitOnCtrlEnter, table } from './ui.js';
 
 function planTable(plans) {
@@ -17,7 +18,8 @@ function planTable(plans) {
 }
 
 /** Returns the card, a function that repeats the last query and, if there are vectors, one that searches near a point. */
-export function queryEditor(path, vectors, { open, allowed }, pageSignal) {
+export function queryEditor(path, collection, { open, allowed }, pageSignal) {
+  const { vectors } = collection;
   const requestText = (request) => JSON.stringify({ ...request, limit: allowed(10), with_payload: true }, null, 2);
   const keepsFilter = h('input', { type: 'checkbox' });
   const output = h('div');
@@ -57,10 +59,14 @@ export function queryEditor(path, vectors, { open, allowed }, pageSignal) {
     element.scrollIntoView();
   }
 
-  const editor = form('form.toolbar', submit, text, h('button.primary', {}, 'Run query'), muted('Ctrl+Enter'));
+  const searchBox = textSearch(collection, allowed, (request) => {
+    text.value = requestText(request);
+    submit();
+  });
+  const editor = form('form.toolbar', submit, text, h('button', {}, 'Run query'), muted('Ctrl+Enter'));
   const choices = findSimilar && h('div.actions', {},
     vectors.length > 1 && h('label.inline', {}, 'Find similar by', using),
     h('label.inline', {}, keepsFilter, 'Find similar only among matching points'));
-  const element = card('Query', [editor, output], choices);
+  const element = card('Query', [searchBox, editor, output], choices);
   return { element, findSimilar, reload: () => submitted && present(run) };
 }
