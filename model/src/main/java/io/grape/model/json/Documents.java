@@ -166,6 +166,11 @@ public final class Documents {
     }
 
     private static void check(Input document) {
+        if (document.has("image") || document.has("object")) {
+            throw ModelException.badRequest("an image or object for the model "
+                    + Checks.quote(document.get("model").string())
+                    + " is not supported; send a text, or compute the vector in the client");
+        }
         document.having("text", "model", "options").get("text").string();
         // Qdrant Cloud takes URLs and keys here, so the values are not quoted.
         if (document.has("options") && !document.get("options").node().equals(Trees.object())) {

@@ -23,6 +23,7 @@ import io.grape.model.update.Updates;
 import io.grape.shards.ShardTable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -72,8 +73,13 @@ public final class Operations {
 
     /** Returns whether a collection or an alias has the name. */
     public boolean exists(String name) {
+        return find(name).isPresent();
+    }
+
+    /** Returns the collection that has a name or alias, which must be valid. */
+    public Optional<CollectionInfo> find(String name) {
         Names.checkCollection(name);
-        return client.findCollection(name).isPresent();
+        return client.findCollection(name);
     }
 
     /** Drops a collection, and returns whether it existed. */

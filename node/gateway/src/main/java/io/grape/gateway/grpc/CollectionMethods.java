@@ -31,7 +31,7 @@ final class CollectionMethods {
                         Access.READ_COLLECTIONS,
                         call -> aliases(
                                 call,
-                                call.operations().client().findCollection(call.collectionName()).stream()
+                                call.operations().find(call.collectionName()).stream()
                                         .toList())),
                 Rpc.of(
                         CollectionsGrpc.getListShardKeysMethod(),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Role;
 import io.grape.gateway.Gateway;
 import io.grape.gateway.TestCluster;
@@ -258,6 +259,18 @@ class EmbeddingTest {
         assertThat(reply.statusCode()).isEqualTo(status);
         assertThat(CALLS).hasSize(1);
         assertNothingWritten();
+    }
+
+    @Test
+    void longTextsArriveWholeUpToTheLimit() {
+        String longest = "語".repeat(MessageLimits.MAX_EMBED_CHARS - 4) + " 1,2";
+        String body = "{'batch':{'ids':[1,2],'vectors':[{'model':'b','text':'%s'},{'model':'b','text':'%1$s'}]}}";
+        ok("PUT", "/points", body.formatted(longest));
+        assertThat(CALLS)
+                .hasSize(2)
+                .allMatch(call -> call.at("/input/0").asString().equals(longest));
+        assertThat(send("PUT", "/points", body.formatted("x" + longest)).statusCode())
+                .isEqualTo(422);
     }
 
     @Test
