@@ -79,7 +79,7 @@ def test_interrupted_start_leaves_no_node(interruption, tmp_path):
 
 @pytest.mark.parametrize("prefer_grpc", [False, True])
 def test_call_after_a_crash_restarts_the_node_with_its_writes_and_settings(prefer_grpc, tmp_path):
-    with grapedb.connect(tmp_path, config={"limits.max-collections": 1}, prefer_grpc=prefer_grpc) as client:
+    with grapedb.connect(tmp_path, config={"limits": {"max-collections": 1}}, prefer_grpc=prefer_grpc) as client:
         client.create_collection("points", VECTORS)
         write(client, 1)
         os.kill(client.node.pid, signal.SIGKILL)
@@ -156,7 +156,7 @@ def test_options_connect_an_asynchronous_client(grape_node):
 
 @pytest.mark.parametrize(
     ("config", "java_options", "cause"),
-    [({"sync.polcy": "none"}, "", "did you mean GRAPE_SYNC_POLICY"), (None, "-Xmx1k", "Too small maximum heap")],
+    [({"synk": {}}, "", "did you mean sync"), (None, "-Xmx1k", "Too small maximum heap")],
 )
 def test_failed_start_raises_its_cause(config, java_options, cause, tmp_path, monkeypatch):
     monkeypatch.setenv("GRAPE_JAVA_OPTS", java_options)
@@ -168,12 +168,12 @@ def test_failed_start_raises_its_cause(config, java_options, cause, tmp_path, mo
 def test_failed_start_leaves_no_temporary_directory(tmp_path, monkeypatch):
     monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
     with pytest.raises(grapedb.GrapeError, match="sync.policy"):
-        grapedb.start(config={"sync.policy": "never"})
+        grapedb.start(config={"sync": {"policy": "never"}})
     assert list(tmp_path.iterdir()) == []
 
 
 def test_misuse_of_a_directory_is_explained(grape_node, tmp_path):
-    with pytest.raises(grapedb.GrapeError, match="other settings for limits.drop-retention-s"):
+    with pytest.raises(grapedb.GrapeError, match="other settings for limits"):
         grapedb.start(grape_node.path, config={})
     (tmp_path / "meta.json").touch()
     with pytest.raises(grapedb.GrapeError, match="contains 'meta.json' but no Grape database"):

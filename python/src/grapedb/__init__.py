@@ -20,7 +20,7 @@ def connect(path: str | os.PathLike[str] | None = None, *, config: Mapping[str, 
 
     Args:
         path: The data directory, which is created if necessary. None is a temporary database.
-        config: Settings of the node, by key, such as ``{"limits.drop-retention-s": 0}``. The directory remembers them.
+        config: Sections of the configuration file, such as ``{"limits": {"max-k": 100}}``. The directory remembers them.
         options: Arguments of ``QdrantClient``, such as ``prefer_grpc=True``.
 
     Raises:

@@ -8,7 +8,7 @@ The processes that share a directory coordinate through the files in its subdire
 ``start.lock``     Locked by the client that starts the node, or waits for its start.
 ``banner``         The node's standard output, with its addresses.
 ``api.key``        The key, which is new at every start.
-``settings.json``  The user's settings at the last successful start.
+``settings.json``  The user's settings at the last successful start. ``grape.yaml`` adds those of a local node.
 ``node.log``       The node's log. That of the previous start is ``node.log.1``.
 =================  =====================================================================================================
 """
@@ -35,12 +35,11 @@ _POLL_SECONDS = 0.01
 _EXIT_TIMEOUT_SECONDS = 60
 _BANNER = re.compile(r"^node .*\(pid (\d+)\)$.*^http +(\S+)$.*^grpc +\S+:(\d+)$.*^sync ", re.MULTILINE | re.DOTALL)
 _DEFAULT_SETTINGS = {
-    "aeron.plain-text-peers": False,
-    "http.port": 0,
-    "http.grpc-port": 0,
-    "journal.segment-mib": 16,
+    "aeron": {"plain-text-peers": False},
+    "http": {"port": 0, "grpc-port": 0},
+    "journal": {"segment-mib": 16},
     "threading": "shared",
-    "warm-up.max-s": 0,
+    "warm-up": {"max-s": 0},
 }
 # Runs the node in the background, so that the caller has no child to wait for. The node exits with 0 only after its last
 # client, and then a temporary directory, which is named by $0, is deleted.
@@ -220,8 +219,10 @@ class Node:
             if name in ("GRAPE_JAVA_OPTS", "GRAPE_LOG_LEVEL")
             or not re.match("GRAPE_|QDRANT__|JAVA_TOOL_OPTIONS$|JDK_JAVA_OPTIONS$|_JAVA_OPTIONS$", name)
         }
-        for name, value in {**_DEFAULT_SETTINGS, **settings}.items():
-            environment["GRAPE_" + re.sub("[.-]", "_", name).upper()] = json.dumps(value)
+        config = {**_DEFAULT_SETTINGS, **settings, "data": {"directory": str(self.path)}}
+        for name, defaults in _DEFAULT_SETTINGS.items():
+            if isinstance(defaults, dict) and isinstance(config[name], dict):
+                config[name] = {**defaults, **config[name]}
         environment = _distribution.environment({**environment, "GRAPE_SERVER_API_KEY": key})
         if (self._files / "node.log").exists():
             (self._files / "node.log").replace(self._files / "node.log.1")
@@ -234,9 +235,10 @@ class Node:
                 return descriptor
 
             os.write(create("api.key"), key.encode())
+            os.write(create("grape.yaml"), json.dumps(config, ensure_ascii=False).encode())
             banner, log, running = create("banner"), create("node.log"), create("running.lock")
             _locks.lock(running, exclusive=True)
-            serve = ["serve", "--data", str(self.path), "--port", "0", "--clients-lock", f"{self._files}/clients.lock"]
+            serve = ["serve", "--config", "grape.yaml", "--port", "0", "--clients-lock", "clients.lock"]
             command = ["/bin/sh", "-c", _SUPERVISOR, str(self.path) if self._is_temporary else ""]
             # In a session of its own, the node does not receive the Ctrl-C of one client's terminal.
             subprocess.run(

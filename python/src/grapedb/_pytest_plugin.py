@@ -12,7 +12,7 @@ import grapedb
 @pytest.fixture(scope="session")
 def grape_node() -> Iterator[grapedb.Node]:
     """A temporary node for the whole test run, which deletes dropped collections at once."""
-    with grapedb.start(config={"limits.drop-retention-s": 0}) as node:
+    with grapedb.start(config={"limits": {"drop-retention-s": 0}}) as node:
         yield node
 
 

@@ -145,9 +145,12 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
             description = "Exit when no process holds a shared POSIX lock on this file")
     private @Nullable Path clientsLock;
 
+    private boolean hasFreePort;
+
     @Override
     public Integer call() throws InterruptedException, IOException {
-        if (Objects.equals(port, 0) && seeds.isEmpty()) {
+        hasFreePort = Objects.equals(port, 0) && seeds.isEmpty();
+        if (hasFreePort) {
             port = FreePorts.find(1).getFirst();
         }
         OptionRules.of(spec)
@@ -241,12 +244,13 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
                             + (port == null ? NodeConfig.DEFAULT_PORT : port),
                     overrides());
         }
-        if (dataDirectory != null || (seeds.isEmpty() && (port != null || host != null))) {
+        if (dataDirectory != null || (seeds.isEmpty() && ((port != null && !hasFreePort) || host != null))) {
             throw new ParameterException(
                     spec.commandLine(),
                     "--host, --data and --port cannot be used with --config; set them in the configuration file");
         }
-        return NodeConfigFile.load(configFile, overrides());
+        return NodeConfigFile.load(
+                configFile, "localhost:" + (hasFreePort ? port : NodeConfig.DEFAULT_PORT), overrides());
     }
 
     /** Returns the environment, with the variables that options take precedence over replaced. */

@@ -65,7 +65,13 @@ public final class NodeConfigFile {
      *     {@code raft.heartbeat-ms}
      */
     public static NodeConfig load(Path file, Map<String, String> environment) {
-        return parse(readFile(file), file.toAbsolutePath().resolveSibling(""), environment);
+        return load(file, DEFAULT_ENDPOINT, environment);
+    }
+
+    /** Like {@link #load(Path, Map)}, with the UDP {@code host:port} of a node whose configuration lists no members. */
+    public static NodeConfig load(Path file, String endpoint, Map<String, String> environment) {
+        Path directory = file.toAbsolutePath().resolveSibling("");
+        return new NodeConfigFile(sections(readFile(file), environment), directory, environment).build(endpoint);
     }
 
     /**
