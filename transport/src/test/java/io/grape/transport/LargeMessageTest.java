@@ -49,7 +49,8 @@ class LargeMessageTest {
             for (UnsafeBuffer message : List.of(large, small, heartbeat)) {
                 TestEndpoints.untilSent(sender, () -> sender.sendToPeer(2, message, 0, message.capacity()));
             }
-            assertThat(sender.backlogBytes(2)).isGreaterThan(large.capacity());
+            // While it waited for a connection, the sender may have filled the receiver's window.
+            assertThat(sender.backlogBytes(2)).isGreaterThan(large.capacity() - TERM_BYTES);
             List<UnsafeBuffer> deliveries = new ArrayList<>();
             // Refuses each message once, as a full ring does.
             MessageHandler handler = (buffer, offset, length, session) ->

@@ -249,8 +249,8 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "--host, --data and --port cannot be used with --config; set them in the configuration file");
         }
-        return NodeConfigFile.load(
-                configFile, "localhost:" + (hasFreePort ? port : NodeConfig.DEFAULT_PORT), overrides());
+        int singleNodePort = hasFreePort ? Objects.requireNonNull(port) : NodeConfig.DEFAULT_PORT;
+        return NodeConfigFile.load(configFile, "localhost:" + singleNodePort, overrides());
     }
 
     /** Returns the environment, with the variables that options take precedence over replaced. */
