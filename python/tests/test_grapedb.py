@@ -8,6 +8,7 @@ import signal
 import subprocess
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import httpx
@@ -85,7 +86,8 @@ def test_call_after_a_crash_restarts_the_node_with_its_writes_and_settings(prefe
         os.kill(client.node.pid, signal.SIGKILL)
         wait_until(lambda: not is_running(tmp_path))
 
-        assert client.count("points").count == 1
+        with ThreadPoolExecutor(8) as threads:
+            assert set(threads.map(lambda _: client.count("points").count, range(32))) == {1}
         with pytest.raises(Exception, match="max-collections"):
             client.create_collection("second", VECTORS)
 
@@ -175,8 +177,8 @@ def test_failed_start_leaves_no_temporary_directory(tmp_path, monkeypatch):
 def test_misuse_of_a_directory_is_explained(grape_node, tmp_path):
     with pytest.raises(grapedb.GrapeError, match="other settings for limits"):
         grapedb.start(grape_node.path, config={})
-    (tmp_path / "meta.json").touch()
-    with pytest.raises(grapedb.GrapeError, match="contains 'meta.json' but no Grape database"):
+    (tmp_path / "checkpoints").mkdir()
+    with pytest.raises(grapedb.GrapeError, match="contains 'checkpoints' but no Grape database"):
         grapedb.start(tmp_path)
     with grapedb.connect(tmp_path / "data") as client:
         (tmp_path / "data").rename(tmp_path / "moved")

@@ -20,37 +20,43 @@ class Client(QdrantClient):
     def __init__(self, node: Node, options: dict[str, Any]) -> None:
         self.node = node
         self._options = options
-        self._connect()
+        identity, merged = self._current_options()
+        self._connection: tuple[tuple[int, str], Any] = (identity, None)
+        super().__init__(**merged)
 
-    def _connect(self) -> None:
+    def _current_options(self) -> tuple[tuple[int, str], dict[str, Any]]:
         defaults = self.node.client_options()
         options = {**defaults, **self._options}
         for name in ("headers", "grpc_options"):
             options[name] = {**defaults[name], **(options[name] or {})}
-        self._connected_to = (os.getpid(), defaults["headers"]["api-key"])
-        super().__init__(**options)
+        return (os.getpid(), defaults["headers"]["api-key"]), options
 
-    # Every method of QdrantClient delegates to this attribute. A forked child must not share its parent's sockets, and
-    # a restarted node has a new address and key.
+    # Every method of QdrantClient delegates to this attribute. A forked child must not share its parent's sockets, and a
+    # restarted node has a new address and key. One assignment replaces the connection, because a lock would not survive a fork.
     @property
     def _client(self) -> Any:
-        if self._connected_to != (os.getpid(), self.node.api_key):
-            self._connect()
-        return self._remote
+        identity, remote = self._connection
+        if identity != (os.getpid(), self.node.api_key):
+            identity, options = self._current_options()
+            donor = QdrantClient(**options)
+            remote, self._init_options = vars(donor).pop("_client"), donor.init_options
+            self._connection = (identity, remote)
+        return remote
 
     @_client.setter
     def _client(self, remote: Any) -> None:
-        self._remote = remote
+        self._connection = (self._connection[0], remote)
 
     def close(self, grpc_grace: float | None = None, **kwargs: Any) -> None:
         """Closes the connections. If this was the node's last client, waits until the node has exited."""
-        self._remote.close(grpc_grace=grpc_grace, **kwargs)
+        self._connection[1].close(grpc_grace=grpc_grace, **kwargs)
         self.node.close()
 
     def __del__(self) -> None:
         # Unlike the base class, leaves the node open for anyone who still refers to it, and does not wait for its exit.
-        if hasattr(self, "_remote") and self._connected_to[0] == os.getpid():
-            self._remote.close()
+        (pid, _), remote = getattr(self, "_connection", ((0, ""), None))
+        if remote is not None and pid == os.getpid():
+            remote.close()
 
     def __enter__(self) -> Client:
         return self

@@ -73,6 +73,8 @@ class Node:
         while_starting: Callable[[], object] = lambda: None,
     ) -> None:
         settings = None if config is None else json.loads(json.dumps(dict(config), default=os.path.abspath))
+        if settings and "data" in settings:
+            raise GrapeError("config cannot have the section 'data'; the directory is the first argument")
         self._is_temporary = path is None
         self.path = Path(tempfile.mkdtemp(prefix="grapedb-") if path is None else path).expanduser().resolve()
         self._files = self.path / "local"
@@ -149,7 +151,8 @@ class Node:
     def _prepare_directory(self) -> None:
         self.path.mkdir(mode=0o700, parents=True, exist_ok=True)
         names = {name for name in os.listdir(self.path) if not name.startswith(".") and name != "lost+found"}
-        if names and not names & {"local", "node.identity", "checkpoints"}:
+        markers = ("local/clients.lock", "node.identity", "cluster.identity")
+        if names - {"local"} and not any((self.path / name).exists() for name in markers):
             raise GrapeError(f"{self.path} contains {min(names)!r} but no Grape database; use a new or empty directory")
         self._files.mkdir(mode=0o700, exist_ok=True)
         if {self.path.stat().st_uid, self._files.stat().st_uid} - {os.geteuid(), 0}:

@@ -36,6 +36,13 @@ public final class RecordedModel {
         }
     }
 
+    /** Throws {@link ModelException} if vectors that come from one named vector cannot be used in another. */
+    public static void checkComparable(VectorSpec target, VectorSpec source) {
+        if (!of(source).isEmpty() && !of(source).equals(name(of(target)))) {
+            check(of(target), of(source));
+        }
+    }
+
     /** Returns the change that records a model; throws {@link ModelException} if the vector cannot take it. */
     public static SchemaChange record(VectorColumn column, String identity) {
         checkIsDense(column, name(identity));

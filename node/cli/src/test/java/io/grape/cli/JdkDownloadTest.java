@@ -59,7 +59,7 @@ class JdkDownloadTest {
         server.start();
         variables.put(
                 "GRAPE_JDK_URL",
-                "http://user:secret@localhost:" + server.getAddress().getPort() + "/jdk");
+                "http://user:secret@localhost:" + server.getAddress().getPort() + "/jdk?token=secret");
     }
 
     @AfterEach

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.grape.model.json.Trees;
-import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.raft.core.BootstrapPolicy;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that embed text, on a node without a gateway. The vector of a text is the two numbers at its end. */
+/** Commands that embed text, over UDP. The vector of a text is the two numbers at its end. */
 class TextCommandsTest {
     private static final AtomicInteger CALLS_UNTIL_OUTAGE = new AtomicInteger(-1);
 
@@ -34,25 +34,28 @@ class TextCommandsTest {
     private static Path directory;
 
     private static HttpServer endpoint;
-    private static GrapeNode node;
+    private static ServedNode node;
 
     @BeforeAll
     static void start() throws IOException {
         endpoint = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         endpoint.createContext("/embeddings", TextCommandsTest::answer);
         endpoint.start();
-        String models = "[{name: a, url: '%s'}, {name: b, url: '%1$s'}]"
-                .formatted("http://127.0.0.1:" + endpoint.getAddress().getPort());
-        node = GrapeNode.launch(NodeConfigFile.single(
-                directory.resolve("data"),
-                FreePorts.find(1).getFirst(),
-                Map.of(
-                        "GRAPE_EMBEDDING_MODELS",
-                        models,
-                        "GRAPE_SYNC_POLICY",
-                        "none",
-                        "GRAPE_JOURNAL_SEGMENT_MIB",
-                        "16")));
+        String models =
+                "[{name: a, url: '%s'}, {name: b, url: '%1$s'}, {name: unknown, url: '%1$s', query-prefix: 'endless,', document-prefix: 'endless,'}]"
+                        .formatted("http://127.0.0.1:" + endpoint.getAddress().getPort());
+        node = ServedNode.launch(
+                NodeConfigFile.single(
+                        directory.resolve("data"),
+                        FreePorts.find(1).getFirst(),
+                        Map.of(
+                                "GRAPE_EMBEDDING_MODELS",
+                                models,
+                                "GRAPE_SYNC_POLICY",
+                                "none",
+                                "GRAPE_JOURNAL_SEGMENT_MIB",
+                                "16")),
+                BootstrapPolicy.ALL_MEMBERS);
     }
 
     @AfterAll
@@ -73,7 +76,9 @@ class TextCommandsTest {
                 .getBytes(StandardCharsets.UTF_8);
         try (exchange) {
             exchange.sendResponseHeaders(
-                    CALLS_UNTIL_OUTAGE.decrementAndGet() == 0 ? 500 : texts.contains("endless") ? 400 : 200,
+                    CALLS_UNTIL_OUTAGE.decrementAndGet() == 0
+                            ? 500
+                            : texts.stream().anyMatch(text -> text.startsWith("endless")) ? 400 : 200,
                     body.length);
             exchange.getResponseBody().write(body);
         }
@@ -82,7 +87,7 @@ class TextCommandsTest {
     private static String run(boolean succeeds, String command) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
-        String line = command.replace('\'', '"') + " -e " + node.config().endpoint();
+        String line = command.replace('\'', '"') + " -e " + node.node().config().endpoint();
         assertThat(GrapeCli.run(out, out, line.split(" ")) == 0).as("%s", text).isEqualTo(succeeds);
         return text.toString();
     }
@@ -128,5 +133,44 @@ class TextCommandsTest {
         assertThat(run(false, command)).contains("status 500", "first 100 rows");
         assertThat(run(true, command)).contains("Resumed from row 100", "500 inserted");
         assertThat(run(true, "search -c many -k 1 --exact --text 321,1")).containsPattern("321 +0.0");
+    }
+
+    @Test
+    void exportsAndMigrationsKeepTheirModel() throws IOException {
+        Path file = Files.writeString(directory.resolve("one.csv"), "id,text\n1,\"1,0\"\n");
+        String ingest = "ingest " + file + " --create --text-column text -c ";
+        run(true, ingest + "ofA --model a");
+        run(true, ingest + "ofB --model b");
+        run(true, ingest + "named --model v=a");
+        Path export = directory.resolve("ofA.parquet");
+        run(true, "export -c ofA " + export);
+
+        assertThat(run(false, "ingest " + export + " -c ofB")).contains("cannot be compared");
+        run(true, "ingest " + export + " -c ofA");
+
+        for (String name : List.of("ofA", "named")) {
+            String source = node.awaitGateway().orElseThrow().httpUrl();
+            run(true, "migrate %s -c %s --as %2$sCopy --state %s".formatted(source, name, directory));
+            assertThat(run(false, "search -c " + name + "Copy --text 0,1 --model b"))
+                    .contains("holds embeddings");
+        }
+    }
+
+    @Test
+    void importStopsIfTheEndpointRefusesEveryText() throws IOException {
+        Path file = Files.writeString(directory.resolve("refused.csv"), "text\nx\ny\n");
+        run(true, "collection create -c refused --dimension 2 --metric dot");
+
+        assertThat(run(false, "ingest " + file + " -c refused --text-column text --model unknown"))
+                .contains("status 400");
+        assertThat(Path.of(file + ".refused.rejects.jsonl")).doesNotExist();
+    }
+
+    @Test
+    void textThatLooksLikeANumberIsNotReformatted() throws IOException {
+        Path file = Files.writeString(directory.resolve("versions.csv"), "id,text\n1,10.10\n");
+        run(true, "ingest " + file + " -c versions --create --text-column text --model bm25");
+
+        assertThat(run(true, "get -c versions 1")).contains("\"10.10\"");
     }
 }

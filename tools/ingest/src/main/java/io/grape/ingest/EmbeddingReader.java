@@ -11,9 +11,11 @@ import io.grape.model.json.PointCodec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -25,6 +27,7 @@ final class EmbeddingReader implements RowReader {
     private final TextEmbedder embedder;
     private final Map<String, String> modelByVector;
     private final Duration stallTimeout;
+    private final Set<String> workingModels = new HashSet<>();
     private final Queue<InputRow> ahead = new ArrayDeque<>();
 
     EmbeddingReader(RowReader source, TextEmbedder embedder, Map<String, String> modelByVector, Duration stallTimeout) {
@@ -78,6 +81,11 @@ final class EmbeddingReader implements RowReader {
                 throw failure;
             }
             if (rows.size() == 1) {
+                // Fails if the endpoint refuses every text, as it does if it does not know the model.
+                if (!workingModels.contains(model)) {
+                    var _ = embedder.query(vector, model, "dimension");
+                    workingModels.add(model);
+                }
                 rows.getFirst().reject(failure.code(), String.valueOf(failure.getMessage()));
             } else {
                 embed(rows.subList(0, rows.size() / 2), vector, model);

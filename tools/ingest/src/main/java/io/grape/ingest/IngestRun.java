@@ -13,6 +13,7 @@ import io.grape.model.Vector;
 import io.grape.model.json.PointCodec;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.RecordedModel;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
@@ -312,6 +313,10 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
                     "collection '" + collection.name() + "' has no " + field.describe() + remedy(field, collection));
         }
         requireMetric(column, collection);
+        VectorColumn declared = request.inputs().schema(null).findColumn(field.name());
+        if (declared != null) {
+            RecordedModel.checkComparable(column.spec(), declared.spec());
+        }
         if (!isSparse && field.dimension() != column.spec().dimension()) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,

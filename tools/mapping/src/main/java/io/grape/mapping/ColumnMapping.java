@@ -89,7 +89,6 @@ public final class ColumnMapping {
         if (textColumn == null) {
             return "";
         }
-        // In a CSV file, a title such as 1984 is read as a number.
         Object value = row.get(textColumn);
         if (!(value instanceof String || value instanceof Number || value instanceof Boolean)
                 || value.toString().isBlank()) {

@@ -33,6 +33,7 @@ import io.grape.model.query.QueryRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.StrictMode;
+import io.grape.model.schema.VectorColumn;
 import io.grape.model.stage.IdPosition;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageCodec;
@@ -71,6 +72,7 @@ public final class QueryCall implements StageTransport {
     private final Map<Integer, Position> firstPositions = new TreeMap<>();
     private final Map<Integer, Position> lastPositions = new TreeMap<>();
     private int largestRequestBytes;
+    private @Nullable CollectionInfo current;
     private @Nullable Map<Position, List<StageResult>> receivedResults;
 
     QueryCall(RequestRouter router, CollectionInfo collection, long nameHash, ReadOptions options, long deadlineNs) {
@@ -288,6 +290,16 @@ public final class QueryCall implements StageTransport {
         return other.id() == collection.id()
                 ? this
                 : new QueryCall(router, other, RequestView.ANY_NAME, options, deadlineNs);
+    }
+
+    @Override
+    public @Nullable VectorColumn findVector(String name) {
+        if (current == null) {
+            checkDeadline();
+            CatalogClient catalog = new CatalogClient(router.withTimeout(deadlineNs - System.nanoTime()));
+            current = new CollectionBinding(catalog, null, collection).refreshDefinition();
+        }
+        return current.schema().findColumn(name);
     }
 
     @Override

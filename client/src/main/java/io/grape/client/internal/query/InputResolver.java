@@ -17,6 +17,8 @@ import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.RecordedModel;
+import io.grape.model.schema.VectorColumn;
 import io.grape.model.stage.IdRestriction;
 import io.grape.model.stage.StageHit;
 import java.util.ArrayList;
@@ -143,11 +145,15 @@ final class InputResolver {
             return new Source(transport, request.using(), keys, true);
         }
         StageTransport collection = collections.computeIfAbsent(lookup.collection(), transport::to);
+        String vector = Objects.requireNonNullElse(lookup.vector(), request.using());
+        VectorColumn searched = transport.findVector(request.using());
+        VectorColumn examples =
+                searched == null || RecordedModel.of(searched.spec()).isEmpty() ? null : collection.findVector(vector);
+        if (searched != null && examples != null) {
+            RecordedModel.checkComparable(searched.spec(), examples.spec());
+        }
         return new Source(
-                collection,
-                Objects.requireNonNullElse(lookup.vector(), request.using()),
-                lookup.shardKey() == null ? keys : lookup.shardKey(),
-                lookup.shardKey() == null);
+                collection, vector, lookup.shardKey() == null ? keys : lookup.shardKey(), lookup.shardKey() == null);
     }
 
     private QueryRequest replace(QueryRequest request, @Nullable ShardKeySelector keys, Excluded excluded) {

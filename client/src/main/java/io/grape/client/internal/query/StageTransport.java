@@ -1,10 +1,12 @@
 package io.grape.client.internal.query;
 
+import io.grape.model.schema.VectorColumn;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StageResult;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The coordinator's access to one collection, with the consistency level and the deadline of one call. */
 public interface StageTransport {
@@ -13,6 +15,11 @@ public interface StageTransport {
 
     /** Returns the transport for a collection name or alias, which is this one if it names the same collection. */
     StageTransport to(String collection);
+
+    /** Returns the latest definition of a named vector, or null if there is none. The first call takes a round trip. */
+    default @Nullable VectorColumn findVector(String name) {
+        return null;
+    }
 
     /** Returns whether the collection has custom sharding. */
     default boolean hasShardKeys() {

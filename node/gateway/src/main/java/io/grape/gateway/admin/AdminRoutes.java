@@ -146,6 +146,11 @@ public final class AdminRoutes {
     private static JsonNode explain(Call call) {
         CollectionCall target = new CollectionCall() {
             @Override
+            protected Operations operations() {
+                return call.operations();
+            }
+
+            @Override
             protected CollectionClient open() {
                 return AdminRoutes.collection(call);
             }

@@ -1,6 +1,9 @@
 package io.grape.gateway.core;
 
 import io.grape.codecs.LoadShedder;
+import io.grape.codecs.Principal;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,7 +35,7 @@ public final class Admission {
     private final Semaphore freeKib;
     private final Semaphore freeWriteKib;
     private final Semaphore freeReadPlaces;
-    private final Semaphore freeAsideKib;
+    private final Map<Object, Integer> asideKibByHolder = new HashMap<>();
     private final int totalAsideKib;
     private final int totalWriteKib;
     private final int totalKib;
@@ -50,7 +53,6 @@ public final class Admission {
         freeWriteKib = new Semaphore(totalWriteKib, true);
         freeReadPlaces = new Semaphore(limits.maxRequests() - limits.maxRequests() / RESERVED_PLACE_INTERVAL, true);
         totalAsideKib = Math.max(MAX_REQUESTS_ASIDE, totalKib / 4);
-        freeAsideKib = new Semaphore(totalAsideKib);
         timeoutNs = limits.clientTimeout().toNanos();
     }
 
@@ -120,6 +122,22 @@ public final class Admission {
         }
     }
 
+    /** A slow service, or a scope that floods one, thus leaves room for the others; see {@link Principal#exceedsShare}. */
+    private synchronized void acquireAside(Object holder, int kib) {
+        int held = asideKibByHolder.getOrDefault(holder, 0);
+        int free = totalAsideKib
+                - asideKibByHolder.values().stream().mapToInt(Integer::intValue).sum()
+                - kib;
+        if (free < 0 || (held > 0 && held + kib > free)) {
+            throw overloaded();
+        }
+        asideKibByHolder.put(holder, held + kib);
+    }
+
+    private synchronized void releaseAside(Object holder, int kib) {
+        asideKibByHolder.computeIfPresent(holder, (_, held) -> held == kib ? null : held - kib);
+    }
+
     private static ApiException overloaded() {
         return new ApiException(
                 429, "Rate limiting exceeded: too many or too large requests are in progress; retry later");
@@ -177,15 +195,14 @@ public final class Admission {
          * Gives up this share during a wait for another service, and then waits to regain it. Meanwhile, the request counts
          * against a separate limit; it fails with 413 or 429 if it does not fit that.
          *
+         * @param holder equal for requests that together may hold only as much of that limit as stays free
          * @param heapBytes what the wait adds to the request
          */
-        void stepAside(long heapBytes, Runnable wait) {
+        void stepAside(Object holder, long heapBytes, Runnable wait) {
             usedBytes += heapBytes;
             checkFits(usedBytes, totalAsideKib);
             int kib = Math.max((int) (usedBytes >> 10), totalAsideKib / MAX_REQUESTS_ASIDE);
-            if (!freeAsideKib.tryAcquire(kib)) {
-                throw overloaded();
-            }
+            acquireAside(holder, kib);
             Semaphore formerQuota = quota;
             try {
                 close();
@@ -196,7 +213,7 @@ public final class Admission {
                 }
                 grow(0);
             } finally {
-                freeAsideKib.release(kib);
+                releaseAside(holder, kib);
             }
         }
 

@@ -3,7 +3,10 @@ package io.grape.gateway.core;
 import io.grape.client.CollectionClient;
 import io.grape.client.TextEmbedder;
 import io.grape.model.json.Documents;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -13,6 +16,9 @@ public abstract class CollectionCall {
 
     /** Returns the collection that the request names. */
     protected abstract CollectionClient open();
+
+    /** Returns the operations of the request's caller. */
+    protected abstract Operations operations();
 
     /** Returns the request's share of the gateway's limits. */
     protected abstract Admission.Permit permit();
@@ -43,8 +49,12 @@ public abstract class CollectionCall {
     private <T> T embed(Documents documents, JsonNode body, Function<JsonNode, T> decoder) {
         var _ = decoder.apply(body); // An invalid request must not reach an endpoint.
         TextEmbedder embedder = open().embedder();
+        Set<String> models =
+                documents.groups().stream().map(Documents.Group::model).collect(Collectors.toSet());
         permit().stepAside(
-                        documents.vectorBytes(embedder.collection().info().schema()), () -> embedder.fill(documents));
+                        List.of(models, operations().caller().shareHolder()),
+                        documents.vectorBytes(embedder.collection().info().schema()),
+                        () -> embedder.fill(documents));
         embeddedFor = embedder.collection();
         return decoder.apply(body);
     }

@@ -178,4 +178,8 @@ public final class Operations {
         }
         return Math.min(points, Integer.MAX_VALUE) * pointBytes;
     }
+
+    Principal caller() {
+        return caller;
+    }
 }

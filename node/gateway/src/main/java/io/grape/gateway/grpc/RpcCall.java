@@ -80,7 +80,8 @@ final class RpcCall extends CollectionCall {
         return Input.of(body).get(name);
     }
 
-    Operations operations() {
+    @Override
+    protected Operations operations() {
         return operations.get();
     }
 

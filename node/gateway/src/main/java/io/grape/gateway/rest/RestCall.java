@@ -149,7 +149,8 @@ final class RestCall extends CollectionCall {
         return call.body();
     }
 
-    Operations operations() {
+    @Override
+    protected Operations operations() {
         return call.operations();
     }
 

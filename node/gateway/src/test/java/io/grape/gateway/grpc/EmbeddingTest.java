@@ -250,6 +250,7 @@ class EmbeddingTest {
             200 {'data':[{'embedding':[1,2]},{'embedding':[1,1e99]}]}            | 503 | finite
             200 {'data':[{'embedding':[1,2]},{'embedding':[1,null]}]}            | 503 | finite
             200 {'data':[{'embedding':[1,2]},{'embedding':'AAAA'}]}              | 503 | not an array
+            200 {'data':[{'embedding':[1,2]},{'embedding':[3e38,1]}]}            | 503 | norm exceeds
             200 LARGE                                                            | 503 | exceeded
             """)
     void wrongAnswerWritesNothingAndRevealsNoSecret(String answer, int status, String message) {
@@ -259,6 +260,15 @@ class EmbeddingTest {
         assertThat(reply.statusCode()).isEqualTo(status);
         assertThat(CALLS).hasSize(1);
         assertNothingWritten();
+    }
+
+    @Test
+    void exampleIsNotTakenFromTheVectorOfAnotherModel() {
+        ok("PUT", "/points", upsert("{'':a<1,0>,'v':b<1,0>}"));
+        String query = "{'query':1,'lookup_from':{'collection':'" + name + "','vector':'%s'}}";
+
+        ok("POST", "/points/query", query.formatted(""));
+        assertThat(send("POST", "/points/query", query.formatted("v")).body()).contains("cannot be compared");
     }
 
     @Test
@@ -394,7 +404,7 @@ class EmbeddingTest {
         try (Gateway small = Gateway.start(GatewaySettings.loopback().withLimits(limits), cluster.host(0))) {
             String key = cluster.key(Role.WRITE);
             gate = new CompletableFuture<>();
-            var writes = IntStream.range(0, 130)
+            var writes = IntStream.range(0, 66)
                     .mapToObj(_ -> async(() ->
                             send(small, key, "PUT", "/points", upsert("a<1,0>")).statusCode()))
                     .toList();
@@ -407,7 +417,11 @@ class EmbeddingTest {
                             .statusCode())
                     .isEqualTo(200);
             assertThat(CALLS).hasSize(2);
+            var other = async(() -> send(small, key, "POST", "/points/query", "{'query':b<1,0>,'using':'v'}")
+                    .statusCode());
+            Wait.until("the other model to be called", () -> CALLS.size() == 3 || other.isDone());
             gate.complete(null);
+            assertThat(other.join()).isEqualTo(200);
             assertThat(writes.stream().map(CompletableFuture::join))
                     .containsOnly(200, 429)
                     .filteredOn(status -> status == 429)

@@ -7,6 +7,7 @@ import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.Vector;
 import io.grape.model.json.Trees;
+import io.grape.model.update.Updates;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -218,12 +219,17 @@ public final class EmbeddingEndpoint implements AutoCloseable {
             throw malformed("an embedding that is not an array of 1 to " + Vector.MAX_DIMENSION + " numbers");
         }
         float[] vector = new float[embedding.size()];
+        double squaredNorm = 0;
         for (int i = 0; i < vector.length; i++) {
             vector[i] =
                     embedding.get(i).isNumber() ? embedding.get(i).numberValue().floatValue() : Float.NaN;
             if (!Float.isFinite(vector[i])) {
                 throw malformed("a component that is not a finite number");
             }
+            squaredNorm += (double) vector[i] * vector[i];
+        }
+        if (Math.sqrt(squaredNorm) > Updates.MAX_NORM) {
+            throw malformed("a vector whose norm exceeds " + Updates.MAX_NORM);
         }
         if (dimension != 0 && vector.length != dimension) {
             throw failure(

@@ -134,6 +134,10 @@ final class CsvTable implements Table {
             // The type of a shard key must not depend on the other rows of its file.
             return true;
         }
+        String textColumn = options.columns().textColumn();
+        if (name.equals(textColumn) || Integer.toString(column + 1).equals(textColumn)) {
+            return true;
+        }
         boolean isId =
                 SchemaInference.isIdName(name) || name.equals(options.columns().idColumn());
         boolean isLabel = name.matches("(?i)|.*[_ ]id");

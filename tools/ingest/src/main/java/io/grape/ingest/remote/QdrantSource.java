@@ -10,6 +10,7 @@ import io.grape.model.json.Trees;
 import io.grape.model.key.ShardKey;
 import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.RecordedModel;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.StrictMode;
 import io.grpc.Status;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A Qdrant-compatible server. Definitions are read over REST, and points over gRPC where possible. Not thread-safe. */
@@ -76,8 +78,9 @@ public final class QdrantSource implements RemoteSource {
         String path = "/collections/"
                 + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
         Input info = rest.get(path);
-        CollectionSchema schema = schema(info);
-        if (schema.hasSparseVectors() && isGrape()) {
+        Input summary = grapeSummary(path);
+        CollectionSchema schema = schema(info, summary);
+        if (summary != null) {
             // Collection info does not say which tokens the vectors have, and with this choice, queries find both
             // kinds.
             schema = schema.mapVectors(Bm25Tokens.LEGACY::asDefaultFor);
@@ -101,20 +104,34 @@ public final class QdrantSource implements RemoteSource {
         return new QdrantCollection(rest, usable, name, path, description, maxLimit, maxSample);
     }
 
-    private boolean isGrape() {
+    /** Returns what Grape adds to collection info, or null if the server is not Grape. */
+    private @Nullable Input grapeSummary(String path) {
         try {
-            return rest.get("/grape/v1/caller").has("role");
+            Input summary = rest.get("/grape/v1" + path);
+            return summary.has("vectors") ? summary : null;
         } catch (QdrantRest.RejectedException noSuchRoute) {
-            return false;
+            return null;
         }
     }
 
     /** Rearranges collection info into the request that creates the collection. */
-    private static CollectionSchema schema(Input info) {
+    private static CollectionSchema schema(Input info, @Nullable Input summary) {
         ObjectNode body = Trees.object();
         body.setAll(info.get("config").payload());
         body.setAll(info.get("config").get("params").payload());
         body.remove("params");
+        for (JsonNode vector :
+                summary == null ? List.<JsonNode>of() : summary.get("vectors").node()) {
+            String model = vector.path("model").asString("");
+            if (!model.isEmpty()) {
+                ObjectNode vectors = body.withObjectProperty("vectors");
+                boolean isUnnamed = vectors.path("size").isNumber();
+                (isUnnamed
+                                ? vectors
+                                : vectors.withObjectProperty(vector.path("name").asString()))
+                        .put(RecordedModel.OPTION, model);
+            }
+        }
         ObjectNode indexes = body.putObject("payload_schema");
         info.get("payload_schema")
                 .members(index ->
