@@ -70,7 +70,7 @@ class WarmUpSystemTest {
         shell.close();
 
         start(200, "-Xlog:class+load:file=" + directory.resolve("classes"));
-        await("/readyz", "warming up (");
+        await("/cluster/health", "warming up (");
         assertThat(send("POST", "/collections/c/points/count", "{}")).contains("3000");
         assertThat(send("GET", "/livez", "")).startsWith("200");
         assertThat(send("GET", "/startupz", "")).startsWith("200");
