@@ -46,10 +46,12 @@ class LargeMessageTest {
         try (NodeTransport receiver = open(2, endpoint);
                 NodeTransport sender = open(1, TestEndpoints.freeEndpoint())) {
             sender.addPeer(new Peer(2, endpoint));
-            for (UnsafeBuffer message : List.of(large, small, heartbeat)) {
+            TestEndpoints.untilSent(sender, () -> sender.sendToPeer(2, large, 0, large.capacity()));
+            // Checked now, because retrying a later message sends fragments of this one.
+            assertThat(sender.backlogBytes(2)).isGreaterThanOrEqualTo(large.capacity());
+            for (UnsafeBuffer message : List.of(small, heartbeat)) {
                 TestEndpoints.untilSent(sender, () -> sender.sendToPeer(2, message, 0, message.capacity()));
             }
-            // While it waited for a connection, the sender may have filled the receiver's window.
             assertThat(sender.backlogBytes(2)).isGreaterThan(large.capacity() - TERM_BYTES);
             List<UnsafeBuffer> deliveries = new ArrayList<>();
             // Refuses each message once, as a full ring does.
