@@ -67,16 +67,11 @@ final class CollectionCommand extends BaseCommand implements Runnable {
             description = "Shows a collection's schema, aliases, point count and indexing backlog.",
             footerHeading = "%nExamples:%n",
             footer = "  grape collection describe -c words")
-    int describe(
-            @Option(
-                            names = {"-c", "--collection"},
-                            required = true,
-                            paramLabel = "NAME",
-                            description = "Collection name")
-                    String name,
-            @Mixin ClientOptions options,
-            @Mixin OutputOptions output) {
-        return show(options, output, client -> client.fixedCollection(name).info());
+    int describe(@Mixin NameOption collection, @Mixin ClientOptions options, @Mixin OutputOptions output) {
+        return show(
+                options,
+                output,
+                client -> client.fixedCollection(collection.name).info());
     }
 
     @Command(
@@ -85,16 +80,14 @@ final class CollectionCommand extends BaseCommand implements Runnable {
             footerHeading = "%nExamples:%n",
             footer = "  grape collection rename -c words vocabulary")
     int rename(
-            @Option(
-                            names = {"-c", "--collection"},
-                            required = true,
-                            paramLabel = "NAME",
-                            description = "Current name")
-                    String name,
+            @Mixin NameOption collection,
             @Parameters(paramLabel = "NEW", description = "New name: 1 to 255 characters") String newName,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
-        return show(options, output, client -> client.fixedCollection(name).rename(newName));
+        return show(
+                options,
+                output,
+                client -> client.fixedCollection(collection.name).rename(newName));
     }
 
     @Command(
@@ -103,12 +96,7 @@ final class CollectionCommand extends BaseCommand implements Runnable {
             footerHeading = "%nExamples:%n",
             footer = "  grape collection drop -c words --yes")
     int drop(
-            @Option(
-                            names = {"-c", "--collection"},
-                            required = true,
-                            paramLabel = "NAME",
-                            description = "Collection name")
-                    String name,
+            @Mixin NameOption collection,
             @Option(names = "--yes", required = true, description = "Confirm the drop") boolean confirmed,
             @Option(names = "--permanent", description = "Delete the points at once, which cannot be undone")
                     boolean isPermanent,
@@ -119,12 +107,12 @@ final class CollectionCommand extends BaseCommand implements Runnable {
         }
         int exitCode = withClient(options, client -> {
             if (isPermanent) {
-                client.dropCollectionPermanently(name);
+                client.dropCollectionPermanently(collection.name);
             } else {
-                client.dropCollection(name);
+                client.dropCollection(collection.name);
             }
         });
-        out().println("Dropped collection " + name);
+        out().println("Dropped collection " + collection.name);
         return exitCode;
     }
 
@@ -134,12 +122,7 @@ final class CollectionCommand extends BaseCommand implements Runnable {
             footerHeading = "%nExamples:%n",
             footer = "  grape collection undrop -c words --as old-words")
     int undrop(
-            @Option(
-                            names = {"-c", "--collection"},
-                            required = true,
-                            paramLabel = "NAME",
-                            description = "Name at the time of the drop")
-                    String name,
+            @Mixin NameOption collection,
             @Option(names = "--as", paramLabel = "NEW", description = "Use this name, without the former aliases")
                     @Nullable
                     String newName,
@@ -148,7 +131,7 @@ final class CollectionCommand extends BaseCommand implements Runnable {
         return show(
                 options,
                 output,
-                client -> client.undropCollection(name, Objects.requireNonNullElse(newName, name))
+                client -> client.undropCollection(collection.name, Objects.requireNonNullElse(newName, collection.name))
                         .info());
     }
 
@@ -164,5 +147,15 @@ final class CollectionCommand extends BaseCommand implements Runnable {
             task.accept(client);
         }
         return ExitCode.OK;
+    }
+
+    /** The collection of a subcommand that is a method. */
+    static final class NameOption {
+        @Option(
+                names = {"-c", "--collection"},
+                required = true,
+                paramLabel = "NAME",
+                description = "Collection name")
+        String name = "";
     }
 }
