@@ -82,7 +82,8 @@ public final class EncodedRow {
         return value.length == 0 ? null : ShardKey.fromBytes(value, 0, value.length);
     }
 
-    private byte[] value(int columnId) {
+    /** Returns the bytes that a verified row has in a column, or none. */
+    public byte[] value(int columnId) {
         for (int position = offset + HEADER_BYTES; position < offset + length(); ) {
             int valueBytes = source.getInt(position + Integer.BYTES);
             if (source.getInt(position) == columnId) {

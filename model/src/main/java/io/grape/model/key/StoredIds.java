@@ -55,6 +55,11 @@ public final class StoredIds {
         return new PointId(prefix, 0);
     }
 
+    /** Returns the first stored id after the rows of this key, or 0 if no id follows them. */
+    public PointId end() {
+        return new PointId((prefix | ~PREFIX_MASK) + 1, 0);
+    }
+
     /** Returns the stored id of a point of this key. */
     public PointId of(PointId id) {
         if (!id.isUuid()) {

@@ -19,6 +19,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             CreateCommand.class,
             AlterCommand.class,
+            CopyCommand.class,
             AliasCommand.class,
             ShardKeysCommand.class,
             CompactCommand.class,

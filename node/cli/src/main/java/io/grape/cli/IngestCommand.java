@@ -16,7 +16,6 @@ import io.grape.model.Vector;
 import io.grape.model.json.PointCodec;
 import io.grape.model.key.ShardKey;
 import io.grape.model.schema.Metric;
-import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -24,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -121,7 +119,8 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
         @Option(
                 names = "--text-column",
                 paramLabel = "NAME",
-                description = "Column whose text each --model embeds. It stays in the payload")
+                description =
+                        "Column, or payload.FIELD of an export, whose text each --model embeds. It stays in the payload")
         private @Nullable String textColumn;
 
         @Option(
@@ -341,10 +340,7 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
     }
 
     private int ingest(Import prepared, ImportFiles inputs) throws IOException {
-        boolean isTerminal = Optional.ofNullable(System.console())
-                .filter(Console::isTerminal)
-                .isPresent();
-        ProgressLine progress = new ProgressLine(err(), isTerminal, System.nanoTime());
+        ProgressLine progress = ProgressLine.start(err());
         ClientConfig config = options.config().bulkLoad(throughput.bulk).build();
         IngestResult result;
         try {

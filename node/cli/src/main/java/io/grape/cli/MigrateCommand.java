@@ -13,7 +13,6 @@ import io.grape.ingest.remote.RemoteCollection;
 import io.grape.ingest.remote.RemoteSource;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.Metric;
-import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -194,10 +192,7 @@ final class MigrateCommand extends ClientCommand {
     }
 
     private MigrateResult migrate(RemoteCollection collection, String name, ClientConfig config) throws IOException {
-        boolean isTerminal = Optional.ofNullable(System.console())
-                .filter(Console::isTerminal)
-                .isPresent();
-        ProgressLine progress = new ProgressLine(err(), isTerminal, System.nanoTime());
+        ProgressLine progress = ProgressLine.start(err());
         collection.description().notes().forEach(note -> progress.onNote("  " + note));
         MigrateResult result;
         try {

@@ -514,6 +514,25 @@ class BackupTest {
     }
 
     @Test
+    void lostPinRestartsACollectionCopy() {
+        CollectionClient points = client.createCollection("points", 1, Metric.DOT);
+        Map<String, String> payload = Map.of("text", "x".repeat(100_000));
+        IntStream.range(0, 200).forEach(id -> points.upsert(Point.of(id).payload(payload)));
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+
+        long copied = new CollectionCopy(client, List.of(), null).run(points.info(), "copy", _ -> {
+            if (isFirst.getAndSet(false)) {
+                points.update(Update.delete(Selector.ids(0)));
+                NODES.getLast().close();
+                relaunchLastNode();
+            }
+        });
+
+        assertThat(copied).isEqualTo(199);
+        assertThat(client.listCollections()).extracting(CollectionInfo::name).containsExactly("points", "copy");
+    }
+
+    @Test
     void journalThatStaysFullGivesOneInstantIfNothingChanges() {
         fill("points", 0, 50);
         BackupRepository logsNoChange =
@@ -669,7 +688,7 @@ class BackupTest {
                 .skip(1)
                 .forEach(collection -> fill(collection.name(), 1, 2)));
         assertThatThrownBy(() -> restorer(disturbed, true).restore(manifest.collections()))
-                .hasMessageContaining("has 2 points, but the backup of 'second' has 1");
+                .hasMessageContaining("has 2 points, but 'second' must have 1");
         assertThat(client.listCollections()).extracting(CollectionInfo::points).containsExactly(2L, 1L);
     }
 

@@ -42,7 +42,7 @@ class TextCommandsTest {
         endpoint.createContext("/embeddings", TextCommandsTest::answer);
         endpoint.start();
         String models =
-                "[{name: a, url: '%s'}, {name: b, url: '%1$s'}, {name: unknown, url: '%1$s', query-prefix: 'endless,', document-prefix: 'endless,'}]"
+                "[{name: a, url: '%s'}, {name: b, url: '%1$s'}, {name: mpnet, url: '%1$s', query-prefix: 'wider,', document-prefix: 'wider,'}, {name: unknown, url: '%1$s', query-prefix: 'endless,', document-prefix: 'endless,'}]"
                         .formatted("http://127.0.0.1:" + endpoint.getAddress().getPort());
         node = ServedNode.launch(
                 NodeConfigFile.single(
@@ -68,7 +68,8 @@ class TextCommandsTest {
         List<String> texts = Trees.fromJson(exchange.getRequestBody().readAllBytes())
                 .path("input")
                 .valueStream()
-                .map(text -> text.asString().replace("dimension", "0,0").replaceFirst(".* ", ""))
+                .map(text -> text.asString().replace("dimension", "0,0").replaceFirst("^(wider,)?.* ", "$1"))
+                .map(text -> text.replace("wider,", "0,".repeat(766)))
                 .toList();
         byte[] body = texts.stream()
                 .map(text -> "{\"embedding\":[" + text + "]}")
@@ -172,5 +173,61 @@ class TextCommandsTest {
         run(true, "ingest " + file + " -c versions --create --text-column text --model bm25");
 
         assertThat(run(true, "get -c versions 1")).contains("\"10.10\"");
+    }
+
+    @Test
+    void documentedStepsChangeTheModelWhileSearchesContinue() throws IOException {
+        Path file = Files.writeString(directory.resolve("v1.csv"), """
+                id,text,topic
+                1,"east 1,0",x
+                2,"north 0,1",y
+                3,"west -1,0",z
+                """);
+        run(true, "ingest " + file + " -c docs-v1 --create --text-column text --model meaning=a --model words=bm25");
+        run(true, "collection alter -c docs-v1 --index topic=keyword");
+        run(true, "collection alias docs=docs-v1");
+        Path late = Files.writeString(directory.resolve("late.csv"), "id,text\n4,\"south 0,-1\"\n");
+        String writeLate = "ingest " + late + " --text-column text --model words=bm25 --model meaning=";
+        String search = "search -k 1 --using meaning -c ";
+
+        try (Runbook guide = new Runbook("collections.md", "## Change the embedding model")) {
+            while (guide.hasNext()) {
+                String step = guide.next().replace("grape ", "").replace("notes", "docs");
+                if (step.startsWith("collection alias")) {
+                    assertThat(run(true, "collection scroll -c docs-v2"))
+                            .contains("west")
+                            .doesNotContain("south");
+                    run(true, writeLate + "mpnet -c docs-v2");
+                    run(true, "delete -c docs-v2 3");
+                }
+                run(
+                        true,
+                        step.replace(
+                                "docs.parquet",
+                                directory.resolve("docs.parquet").toString()));
+                if (step.startsWith("collection copy")) {
+                    run(true, writeLate + "a -c docs");
+                    run(true, "delete -c docs 3");
+                }
+                assertThat(run(true, search + "docs --text 0,1")).contains("north", "\"topic\":\"y\"");
+                assertThat(run(true, search + "docs --text 0,-1")).contains("south");
+            }
+        }
+
+        assertThat(run(true, "collection describe -c docs --json")).contains("mpnet", "768", "keyword", "\"points\":3");
+        assertThat(run(true, "search -c docs --using words --text east")).contains("1 hit");
+        assertThat(run(false, search + "docs --text 0,1 --model a")).contains("holds embeddings of the model mpnet");
+    }
+
+    @Test
+    void payloadFieldOfAJsonLinesExportIsEmbedded() {
+        Path export = directory.resolve("plain.jsonl");
+        run(true, "collection create -c plain --schema {}");
+        run(true, "upsert -c plain [{'id':1,'payload':{'text':'1,0'}},{'id':2}]");
+        run(true, "export -c plain " + export);
+        run(true, "collection alter -c plain --vector v=2:dot");
+
+        assertThat(run(false, "ingest " + export + " -c plain --text-column payload.text --model v=a"))
+                .contains("0 inserted, 1 replaced, 1 rejected");
     }
 }

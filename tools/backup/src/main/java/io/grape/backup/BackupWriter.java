@@ -179,16 +179,8 @@ final class BackupWriter {
     }
 
     private void copyPages(RowTransfer source, PointId from, PointId until, RangeTasks ranges) {
-        PointId next = from;
-        do {
-            RowTransfer.Page page = read(source, next, until, chunkBytes);
-            ranges.submit(() -> store(page, List.of()));
-            next = page.until();
-        } while (!next.equals(until));
-    }
-
-    private RowTransfer.Page read(RowTransfer source, PointId from, PointId until, int pageBytes) {
-        return retries.get(() -> source.read(from, until, pageBytes));
+        Rows.pages(source, from, until, chunkBytes, retries)
+                .forEach(page -> ranges.submit(() -> store(page, List.of())));
     }
 
     /** Keeps or patches a range. Returns false if a chunk is damaged, or it has doubled in size and must be split. */
@@ -201,7 +193,7 @@ final class BackupWriter {
             ranges.submit(() -> old);
             return true;
         }
-        RowTransfer.Page page = read(source, from, old.until(), 2 * chunkBytes);
+        RowTransfer.Page page = retries.get(() -> source.read(from, old.until(), 2 * chunkBytes));
         if (!page.until().equals(old.until())) {
             return false;
         }
@@ -210,9 +202,7 @@ final class BackupWriter {
     }
 
     private Manifest.Range store(RowTransfer.Page page, List<Manifest.Chunk> oldChunks) {
-        int keys = (int) page.rows().stream().filter(DecodedRow::isKeyRecord).count();
-        return new Manifest.Range(
-                page.until(), RowTransfer.Digest.of(page.rows()), keys, chunksFor(page.rows(), oldChunks));
+        return Manifest.Range.of(page, chunksFor(page.rows(), oldChunks));
     }
 
     private List<Manifest.Chunk> chunksFor(List<EncodedRow> rows, List<Manifest.Chunk> oldChunks) {

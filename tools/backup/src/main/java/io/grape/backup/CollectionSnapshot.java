@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * cluster does. Thread-safe.
  */
 public final class CollectionSnapshot {
-    private static final int PAGE_BYTES = 4 << 20;
+    static final int PAGE_BYTES = 4 << 20;
 
     private final FileChannel file;
     private final Manifest.Entry contents;
@@ -67,16 +67,21 @@ public final class CollectionSnapshot {
 
     private static void writePinned(GrapeClient client, CollectionInfo collection, Destination destination) {
         try (ClusterSnapshot state = Retries.DEFAULT.get(client.bulk()::snapshot)) {
-            String hint = "check whether it was dropped";
-            CollectionInfo pinned = state.collections().stream()
-                    .filter(other -> other.id() == collection.id())
-                    .findAny()
-                    .orElseThrow(() -> new GrapeException(
-                            ErrorCode.UNKNOWN_COLLECTION,
-                            ErrorDetails.about(collection.name()).withHint(hint),
-                            "collection '" + collection.name() + "' does not exist; " + hint));
+            CollectionInfo pinned = findPinned(state, collection);
             copy(state.rows(pinned), () -> pinned, destination);
         }
+    }
+
+    /** Returns a collection as it was at the instant of a snapshot. */
+    static CollectionInfo findPinned(ClusterSnapshot state, CollectionInfo collection) {
+        String hint = "check whether it was dropped";
+        return state.collections().stream()
+                .filter(other -> other.id() == collection.id())
+                .findAny()
+                .orElseThrow(() -> new GrapeException(
+                        ErrorCode.UNKNOWN_COLLECTION,
+                        ErrorDetails.about(collection.name()).withHint(hint),
+                        "collection '" + collection.name() + "' does not exist; " + hint));
     }
 
     private static void copy(RowTransfer source, Supplier<CollectionInfo> collection, Destination destination) {

@@ -43,6 +43,12 @@ record Manifest(String id, String clusterUid, boolean isOneInstant, List<Entry> 
      * @param chunks none if there are no points; otherwise a base, and possibly a patch to it
      */
     record Range(PointId until, RowTransfer.Digest digest, int keys, List<Chunk> chunks) {
+        static Range of(RowTransfer.Page page, List<Chunk> chunks) {
+            int keys =
+                    (int) page.rows().stream().filter(DecodedRow::isKeyRecord).count();
+            return new Range(page.until(), RowTransfer.Digest.of(page.rows()), keys, chunks);
+        }
+
         long points() {
             return (long) digest.rows() - keys;
         }

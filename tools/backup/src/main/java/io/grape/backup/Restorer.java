@@ -4,6 +4,7 @@ import static io.grape.codecs.Principal.SCOPED_STAGING_PREFIX;
 import static io.grape.model.schema.Names.STAGING_PREFIX;
 
 import io.grape.client.GrapeClient;
+import io.grape.client.RowTransfer;
 import io.grape.client.bulk.EncodedRow;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
@@ -12,13 +13,18 @@ import io.grape.model.PayloadPath;
 import io.grape.model.filter.Bounds;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
+import io.grape.model.schema.StrictMode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Restores collections into a running cluster. They are loaded under staging names. Once all are complete, each takes its
@@ -46,6 +52,11 @@ final class Restorer {
             BackupListener listener,
             Retries retries) {
         this(client, repository::read, "", false, mayOverwrite, listener, retries);
+    }
+
+    /** Creates a restorer for pages of rows, which needs no stored ranges. */
+    Restorer(GrapeClient client, Retries retries) {
+        this(client, _ -> List.of(), "", false, false, BackupListener.NONE, retries);
     }
 
     /**
@@ -79,12 +90,13 @@ final class Restorer {
         List<CollectionInfo> staged = new ArrayList<>();
         try {
             for (Manifest.Entry entry : entries) {
-                staged.add(retries.get(() -> createStaging(entry)));
+                staged.add(retries.get(() -> createStaging(entry.definition())));
                 load(entry, staged.getLast());
             }
             for (int i = 0; i < entries.size(); i++) {
                 checkCount(entries.get(i), staged.get(i));
-                restoreExpiry(entries.get(i), staged.get(i));
+                warnOfExpiry(entries.get(i), staged.get(i));
+                restoreSettings(entries.get(i).definition().schema(), staged.get(i));
             }
             checkNames(entries);
         } catch (RuntimeException failure) {
@@ -102,40 +114,67 @@ final class Restorer {
         }
     }
 
+    /** Creates one collection from rows whose number is not known in advance, and returns its number of points. */
+    long restore(CollectionDefinition definition, Stream<RowTransfer.Page> pages, LongConsumer progress) {
+        CollectionInfo staged = retries.get(() -> createStaging(definition));
+        try (RangeTasks tasks = new RangeTasks(CONCURRENT_CHUNKS, progress)) {
+            pages.forEach(page -> tasks.submit(() -> {
+                write(page.rows(), definition.schema(), staged);
+                return Manifest.Range.of(page, List.of());
+            }));
+            Manifest.Entry loaded = new Manifest.Entry(definition, tasks.finish());
+            checkCount(loaded, staged);
+            restoreSettings(definition.schema(), staged);
+            publish(List.of(loaded), List.of(staged));
+            return loaded.points();
+        } catch (RuntimeException failure) {
+            discard(List.of(staged), failure);
+            throw failure;
+        }
+    }
+
     /** The name is predictable, so that a repeated restore removes what an interrupted one left. */
-    private CollectionInfo createStaging(Manifest.Entry entry) {
-        String target = entry.definition().name();
+    private CollectionInfo createStaging(CollectionDefinition definition) {
+        String target = definition.name();
         String name = isScoped ? SCOPED_STAGING_PREFIX + target : STAGING_PREFIX + hash(runner + target);
         client.findCollection(name).ifPresent(_ -> client.dropCollectionPermanently(name));
-        return client.createNewCollection(name, entry.definition().schema().withoutExpiry())
-                .info();
+        return client.createNewCollection(name, forLoading(definition.schema())).info();
     }
 
-    /** Points must not expire before they have been counted. */
-    private void restoreExpiry(Manifest.Entry entry, CollectionInfo staged) {
-        PayloadPath field = entry.definition().schema().expiryField();
+    /** Points must not expire before they have been counted, and strict mode could forbid counting them. */
+    private static CollectionSchema forLoading(CollectionSchema schema) {
+        ObjectNode options = schema.options().deepCopy();
+        if (StrictMode.of(schema) != null) {
+            options.withObjectProperty(StrictMode.OPTION).put("enabled", false);
+        }
+        return schema.withoutExpiry().options(options);
+    }
+
+    /** Reverses {@link #forLoading}. */
+    private void restoreSettings(CollectionSchema schema, CollectionInfo staged) {
+        PayloadPath field = schema.expiryField();
         if (field != null) {
-            warnOfExpiry(entry, staged, field);
             retries.run(() -> client.collection(staged).setExpiry(field.toString()));
         }
+        StrictMode strictMode = StrictMode.of(schema);
+        if (strictMode != null) {
+            retries.run(() -> client.collection(staged).setStrictMode(strictMode));
+        }
     }
 
-    private void warnOfExpiry(Manifest.Entry entry, CollectionInfo staged, PayloadPath field) {
-        String amount;
-        try {
-            Filter isExpired = new Filter.DatetimeRange(field, new Bounds<>(null, null, null, Instant.now()));
-            long expired = client.collection(staged).count(isExpired).points();
-            if (expired == 0) {
-                return;
-            }
-            amount = Long.toString(expired);
-        } catch (GrapeException uncounted) {
-            // The restored strict mode may forbid the count, which must not fail the restore.
-            amount = "any";
+    private void warnOfExpiry(Manifest.Entry entry, CollectionInfo staged) {
+        PayloadPath field = entry.definition().schema().expiryField();
+        if (field == null) {
+            return;
         }
-        listener.onWarning("expiry will delete " + amount + " of the " + entry.points() + " restored points of '"
-                + entry.definition().name() + "' whose time in '" + field
-                + "' has passed; to keep them, restore a backup with --no-expiry");
+        Filter isExpired = new Filter.DatetimeRange(field, new Bounds<>(null, null, null, Instant.now()));
+        long expired =
+                retries.get(() -> client.collection(staged).count(isExpired)).points();
+        if (expired > 0) {
+            listener.onWarning("expiry will delete " + expired + " of the " + entry.points() + " restored points of '"
+                    + entry.definition().name() + "' whose time in '" + field
+                    + "' has passed; to keep them, restore a backup with --no-expiry");
+        }
     }
 
     private void dropIfPresent(CollectionInfo collection) {
@@ -177,14 +216,17 @@ final class Restorer {
         try (RangeTasks tasks = new RangeTasks(CONCURRENT_CHUNKS, points -> listener.onProgress(name, points, total))) {
             for (Manifest.Range range : entry.ranges()) {
                 tasks.submit(() -> {
-                    List<EncodedRow> rows = Rows.renumberColumns(
-                            source.apply(range), entry.definition().schema(), target.schema());
-                    retries.run(() -> client.bulk().rows(target).write(rows));
+                    write(source.apply(range), entry.definition().schema(), target);
                     return range;
                 });
             }
             tasks.finish();
         }
+    }
+
+    private void write(List<EncodedRow> rows, CollectionSchema schema, CollectionInfo target) {
+        List<EncodedRow> renumbered = Rows.renumberColumns(rows, schema, target.schema());
+        retries.run(() -> client.bulk().rows(target).write(renumbered));
     }
 
     private void discard(List<CollectionInfo> staged, RuntimeException cause) {
@@ -194,7 +236,7 @@ final class Restorer {
             throw new GrapeException(
                     cause instanceof GrapeException rejection ? rejection.code() : failure.code(),
                     cause.getMessage() + ". Collections named " + STAGING_PREFIX
-                            + "* remain; repeat the restore or drop them",
+                            + "* remain; repeat the command or drop them",
                     failure);
         }
     }
@@ -206,8 +248,8 @@ final class Restorer {
         if (points != entry.points()) {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT,
-                    staged.name() + " has " + points + " points, but the backup of '" + name + "' has " + entry.points()
-                            + "; stop other writes to it and repeat the restore");
+                    staged.name() + " has " + points + " points, but '" + name + "' must have " + entry.points()
+                            + "; stop other writes to it and repeat the command");
         }
     }
 

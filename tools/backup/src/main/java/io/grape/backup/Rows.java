@@ -1,5 +1,6 @@
 package io.grape.backup;
 
+import io.grape.client.RowTransfer;
 import io.grape.client.bulk.EncodedRow;
 import io.grape.model.PointId;
 import io.grape.model.schema.CollectionSchema;
@@ -9,11 +10,21 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/** Transforms lists of rows that are in id order. A patch holds the changed rows and a tombstone for each deleted one. */
+/** Reads and transforms rows in id order. A patch holds the changed rows and a tombstone for each deleted one. */
 final class Rows {
     private Rows() {}
+
+    /** Reads a range of ids. Each page after the first is read when the stream reaches it. */
+    static Stream<RowTransfer.Page> pages(RowTransfer source, PointId from, PointId until, int bytes, Retries retries) {
+        return Stream.iterate(
+                retries.get(() -> source.read(from, until, bytes)),
+                Objects::nonNull,
+                page -> page.until().equals(until) ? null : retries.get(() -> source.read(page.until(), until, bytes)));
+    }
 
     /** Returns the patch that turns {@code base} into {@code current}. */
     static List<EncodedRow> diff(List<EncodedRow> base, List<EncodedRow> current) {

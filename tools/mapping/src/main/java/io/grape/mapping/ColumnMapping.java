@@ -90,6 +90,11 @@ public final class ColumnMapping {
             return "";
         }
         Object value = row.get(textColumn);
+        if (value == null
+                && textColumn.startsWith(payloadColumn + ".")
+                && row.get(payloadColumn) instanceof Map<?, ?> members) {
+            value = members.get(textColumn.substring(payloadColumn.length() + 1));
+        }
         if (!(value instanceof String || value instanceof Number || value instanceof Boolean)
                 || value.toString().isBlank()) {
             throw new MappingException("text column '" + textColumn + "' is missing, blank or not a text");

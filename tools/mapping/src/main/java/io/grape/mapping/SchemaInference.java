@@ -69,7 +69,7 @@ public final class SchemaInference {
         free.removeIf(column -> column.equals(id)
                 || isIdName(column)
                 || INDEX_NAME.matcher(column).matches());
-        String text = options.textColumn() == null ? null : resolve("--text-column", options.textColumn());
+        String text = options.textColumn() == null ? null : resolveText(options.textColumn(), payload);
         List<VectorField> vectors;
         if (!options.vectorColumns().isEmpty()) {
             vectors = options.vectorColumns().stream()
@@ -161,6 +161,10 @@ public final class SchemaInference {
                 equals >= 0
                         ? option.substring(0, equals)
                         : isOnly && field.kind() != VectorField.Kind.SPARSE ? "" : field.source());
+    }
+
+    private String resolveText(String name, String payload) {
+        return columns.contains(payload) && name.startsWith(payload + ".") ? name : resolve("--text-column", name);
     }
 
     private String resolve(String option, String name) {

@@ -1,9 +1,11 @@
 package io.grape.cli.progress;
 
 import io.grape.ingest.ProgressListener;
+import java.io.Console;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -34,6 +36,14 @@ public final class ProgressLine implements ProgressListener {
         this.isTerminal = isTerminal;
         this.startNs = startNs;
         this.lastPrintNs = startNs;
+    }
+
+    /** Returns a display that starts now, and is redrawn in place if the process has a terminal. */
+    public static ProgressLine start(PrintWriter out) {
+        boolean isTerminal = Optional.ofNullable(System.console())
+                .filter(Console::isTerminal)
+                .isPresent();
+        return new ProgressLine(out, isTerminal, System.nanoTime());
     }
 
     /**

@@ -138,11 +138,11 @@ public final class RowSource implements RowReader {
             row.shardKey(shardKey(source.hasUntypedKeys() && key instanceof String text ? KeyValues.parse(text) : key));
         }
         row.vectors(mapping.vectors(values));
-        row.text(mapping.text(values));
         if (values.get(mapping.payloadColumn()) instanceof String text
                 && JsonValues.containerOrText(text) instanceof Map<?, ?> members) {
             values.put(mapping.payloadColumn(), members);
         }
+        row.text(mapping.text(values));
         Map<String, @Nullable Object> payload = mapping.payload(values, id);
         if (source.format().hasWords()
                 && id instanceof Long

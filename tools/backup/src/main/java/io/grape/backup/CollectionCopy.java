@@ -1,0 +1,113 @@
+package io.grape.backup;
+
+import static io.grape.backup.CollectionSnapshot.PAGE_BYTES;
+
+import io.grape.client.ClusterSnapshot;
+import io.grape.client.GrapeClient;
+import io.grape.client.RowTransfer;
+import io.grape.client.RowTransfer.Page;
+import io.grape.client.bulk.EncodedRow;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.ModelException;
+import io.grape.model.Payloads;
+import io.grape.model.PointId;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Names;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Copies one instant of a collection, with its schema but not its aliases, to a new collection that receives its name
+ * only when it is complete. Thread-safe.
+ *
+ * @param client a client whose admin key covers all collections
+ * @param shardKeys the keys to copy, even those without a selected point; empty for all
+ * @param filter given the source's schema, selects the points; null for all
+ */
+public record CollectionCopy(
+        GrapeClient client,
+        List<ShardKey> shardKeys,
+        @Nullable Function<CollectionSchema, Condition> filter) {
+    private static final Retries RETRIES = Retries.DEFAULT;
+
+    /** Selects points. Nodes cannot search a pinned state, so the client tests each point. */
+    public interface Condition {
+        /** @param hasColumn tells whether the point has a vector in the column with a given id */
+        boolean test(PointId id, ObjectNode payload, IntPredicate hasColumn);
+    }
+
+    /**
+     * Runs the copy, and returns its number of points. It starts again if a node loses the pinned state.
+     *
+     * @param progress receives the number of points copied so far, and stops the copy by throwing an exception
+     * @throws GrapeException with {@code COLLECTION_EXISTS} if the target's name is in use, or if the cluster fails
+     */
+    public long run(CollectionInfo source, String target, LongConsumer progress) {
+        Names.checkCollection(target);
+        if (Names.isStaging(source.name()) || Names.isStaging(target)) {
+            throw ModelException.badRequest(
+                    Names.STAGING_PREFIX + "* names an unfinished copy or restore; choose another source or target");
+        }
+        RETRIES.get(() -> client.findCollection(target)).ifPresent(owner -> {
+            String kind = owner.name().equals(target) ? "a collection" : "an alias of '" + owner.name() + "'";
+            throw new GrapeException(
+                    ErrorCode.COLLECTION_EXISTS, "'" + target + "' is already " + kind + "; choose another target");
+        });
+        return RETRIES.repeatOn(code -> code == ErrorCode.COMPACTED, () -> copy(source, target, progress));
+    }
+
+    private long copy(CollectionInfo source, String target, LongConsumer progress) {
+        try (ClusterSnapshot state = RETRIES.get(client.bulk()::snapshot)) {
+            CollectionInfo pinned = CollectionSnapshot.findPinned(state, source);
+            Stream<Page> pages = read(state.rows(pinned));
+            if (filter != null) {
+                Condition condition = filter.apply(pinned.schema());
+                pages = pages.map(page -> select(page, condition));
+            }
+            CollectionDefinition definition = pinned.definition().name(target).aliases(List.of());
+            return new Restorer(client, RETRIES).restore(definition, pages, progress);
+        }
+    }
+
+    private Stream<Page> read(RowTransfer rows) {
+        if (shardKeys.isEmpty()) {
+            return Rows.pages(rows, RowTransfer.UNBOUNDED, RowTransfer.UNBOUNDED, PAGE_BYTES, RETRIES);
+        }
+        List<StoredIds> ranges =
+                shardKeys.stream().distinct().map(StoredIds::new).toList();
+        for (StoredIds ids : ranges) {
+            Page first = RETRIES.get(() -> rows.read(ids.keyRecord(), ids.end(), 1));
+            if (first.rows().isEmpty()
+                    || !ids.key().equals(first.rows().getFirst().recordedKey())) {
+                throw new GrapeException(
+                        ErrorCode.UNKNOWN_SHARD_KEY,
+                        "the source has no shard key " + ids.key() + "; see 'grape collection shard-keys'");
+            }
+        }
+        return ranges.stream().flatMap(ids -> Rows.pages(rows, ids.keyRecord(), ids.end(), PAGE_BYTES, RETRIES));
+    }
+
+    private static Page select(Page page, Condition condition) {
+        return new Page(
+                page.rows().stream().filter(row -> keeps(row, condition)).toList(), page.until());
+    }
+
+    private static boolean keeps(EncodedRow row, Condition condition) {
+        KeyedId keyed = row.keyedId();
+        PointId id = keyed == null ? row.id() : keyed.id();
+        ObjectNode payload = Payloads.parse(row.value(DecodedRow.PAYLOAD_COLUMN));
+        return DecodedRow.isKeyRecord(row)
+                || condition.test(id, payload, DecodedRow.of(row).values()::containsKey);
+    }
+}
