@@ -650,4 +650,9 @@ public final class CollectionClient {
     public CompletableFuture<WriteResult> updateAsync(List<? extends Update> operations) {
         return binding.update(router, KeyedWrites.perKey(operations, options.shardKeys()), options.source());
     }
+
+    /** Throws what {@link #update(List)} would before sending anything. */
+    void checkUpdate(List<Update> operations) {
+        binding.checkUpdate(router, KeyedWrites.perKey(operations, options.shardKeys()), options.source());
+    }
 }

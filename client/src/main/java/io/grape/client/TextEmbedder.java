@@ -14,11 +14,13 @@ import io.grape.model.ModelException;
 import io.grape.model.json.Documents;
 import io.grape.model.schema.RecordedModel;
 import io.grape.model.schema.VectorColumn;
+import io.grape.model.update.Update;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Converts text to vectors for one collection, with the embedding models of the node that the client is connected to.
@@ -66,6 +68,15 @@ public final class TextEmbedder {
 
     /** Puts the vectors of some documents into the JSON request that they were taken from. */
     public void fill(Documents documents) {
+        fill(documents, List::of);
+    }
+
+    /**
+     * Like {@link #fill(Documents)}, but records no model for a write that does not fit the schema.
+     *
+     * @param write decodes the filled request; called only before a model is recorded
+     */
+    public void fill(Documents documents, Supplier<List<Update>> write) {
         if (!documents.failsEach()) {
             checkBeforeAnyCall(documents);
         }
@@ -79,8 +90,8 @@ public final class TextEmbedder {
                 documents.fail(group, failure);
             }
         }
-        confirm(List.copyOf(results.values()), documents.areStored());
         results.forEach((group, result) -> group.fill(result.vectors()));
+        confirm(List.copyOf(results.values()), documents.areStored(), write);
     }
 
     private void checkBeforeAnyCall(Documents documents) {
@@ -109,7 +120,7 @@ public final class TextEmbedder {
 
     private List<float[]> embedAndConfirm(String vector, String model, List<String> texts, boolean areStored) {
         Result result = embed(vector, model, texts, areStored, System.nanoTime() + router.timeoutNs());
-        confirm(List.of(result), areStored);
+        confirm(List.of(result), areStored, List::of);
         return result.vectors();
     }
 
@@ -152,7 +163,7 @@ public final class TextEmbedder {
     }
 
     /** The schema may have changed during the calls. The metadata log decides between the first writers of two models. */
-    private void confirm(List<Result> results, boolean areStored) {
+    private void confirm(List<Result> results, boolean areStored, Supplier<List<Update>> write) {
         CollectionInfo current = binding.refreshDefinition();
         for (Result result : results) {
             VectorColumn column = current.schema().column(result.column().name());
@@ -163,6 +174,7 @@ public final class TextEmbedder {
             String recorded = RecordedModel.of(column.spec());
             RecordedModel.check(recorded, result.identity());
             if (areStored && !recorded.equals(result.identity())) {
+                collection.checkUpdate(write.get());
                 catalog.recordModel(current, column.name(), result.identity());
             }
         }

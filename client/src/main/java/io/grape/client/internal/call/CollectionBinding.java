@@ -181,6 +181,21 @@ public final class CollectionBinding {
         return attempts.result;
     }
 
+    /** Checks an update against the cached schema, without sending it. Blocks. */
+    public void checkUpdate(RequestRouter router, List<Update> operations, SourceRequest source) {
+        var _ = prepare(
+                router, cached, KeyedWrites.resolveFallbacks(operations, key -> hasShardKey(router, key)), source);
+    }
+
+    private static UpdateWrite prepare(
+            RequestRouter router, CollectionInfo used, List<Update> resolved, SourceRequest source) {
+        StrictRules strict = StrictRules.of(used.schema(), source);
+        if (strict != null) {
+            strict.checkUpdates(resolved);
+        }
+        return UpdateWrite.of(used, resolved, router.table());
+    }
+
     private boolean hasShardKey(RequestRouter router, ShardKey key) {
         return read(router, ReadOptions.DEFAULT, call -> call.coordinator().hasShardKey(key));
     }
@@ -238,11 +253,7 @@ public final class CollectionBinding {
             WriteCall call = new WriteCall(router, StrictMode.requestHash(nameHash, used.schema()), result::isDone);
             CompletableFuture<WriteResult> attempt;
             try {
-                StrictRules strict = StrictRules.of(used.schema(), source);
-                if (strict != null) {
-                    strict.checkUpdates(resolved);
-                }
-                attempt = call.start(UpdateWrite.of(used, resolved, router.table()));
+                attempt = call.start(prepare(router, used, resolved, source));
             } catch (ModelException invalid) {
                 if (!SCHEMA_ERRORS.contains(invalid.code())) {
                     throw invalid;

@@ -3,9 +3,11 @@ package io.grape.gateway.core;
 import io.grape.client.CollectionClient;
 import io.grape.client.TextEmbedder;
 import io.grape.model.json.Documents;
+import io.grape.model.update.Update;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -33,20 +35,21 @@ public abstract class CollectionCall {
         try {
             return decoder.apply(body);
         } catch (Documents.NotEmbedded _) {
-            return embed(Documents.ofQuery(body), body, decoder);
+            return embed(Documents.ofQuery(body), body, decoder, List::of);
         }
     }
 
     /** Decodes a write operation or a batch of them. Blocks while its documents are embedded. */
-    public final <T> T decodeUpdate(JsonNode body, Function<JsonNode, T> decoder) {
+    public final List<Update> decodeUpdate(JsonNode body, Function<JsonNode, List<Update>> decoder) {
         try {
             return decoder.apply(body);
         } catch (Documents.NotEmbedded _) {
-            return embed(Documents.ofUpdate(body), body, decoder);
+            return embed(Documents.ofUpdate(body), body, decoder, () -> decoder.apply(body));
         }
     }
 
-    private <T> T embed(Documents documents, JsonNode body, Function<JsonNode, T> decoder) {
+    private <T> T embed(
+            Documents documents, JsonNode body, Function<JsonNode, T> decoder, Supplier<List<Update>> write) {
         var _ = decoder.apply(body); // An invalid request must not reach an endpoint.
         TextEmbedder embedder = open().embedder();
         Set<String> models =
@@ -54,7 +57,7 @@ public abstract class CollectionCall {
         permit().stepAside(
                         List.of(models, operations().caller().shareHolder()),
                         documents.vectorBytes(embedder.collection().info().schema()),
-                        () -> embedder.fill(documents));
+                        () -> embedder.fill(documents, write));
         embeddedFor = embedder.collection();
         return decoder.apply(body);
     }

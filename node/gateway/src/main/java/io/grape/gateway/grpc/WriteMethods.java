@@ -47,9 +47,9 @@ final class WriteMethods {
     }
 
     private static Rpc update(MethodDescriptor<?, ?> stub, String operation) {
-        Function<JsonNode, Update> decoder = body -> UpdateRequests.decode(operation, body);
+        Function<JsonNode, List<Update>> decoder = body -> List.of(UpdateRequests.decode(operation, body));
         return Rpc.of(stub, Access.WRITE_COLLECTIONS, call -> {
-            Update update = call.decodeUpdate(call.arguments(), decoder);
+            Update update = call.decodeUpdate(call.arguments(), decoder).getFirst();
             call.result(result(call, Operations.operationId(Operations.update(call.collection(), update))));
         });
     }

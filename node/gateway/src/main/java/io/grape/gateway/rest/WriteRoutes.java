@@ -30,9 +30,9 @@ final class WriteRoutes {
     }
 
     private static Route write(String method, String path, String operation) {
-        Function<JsonNode, Update> decoder = body -> UpdateRequests.decode(operation, body);
+        Function<JsonNode, List<Update>> decoder = body -> List.of(UpdateRequests.decode(operation, body));
         return RestCall.route(method, RestCall.POINTS + path, Access.WRITE_COLLECTIONS, call -> {
-            Update update = call.decodeUpdate(call.body(), decoder);
+            Update update = call.decodeUpdate(call.body(), decoder).getFirst();
             return call.updated(Operations.operationId(Operations.update(call.collection(), update)));
         });
     }

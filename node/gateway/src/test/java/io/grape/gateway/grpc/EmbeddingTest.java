@@ -363,6 +363,26 @@ class EmbeddingTest {
     }
 
     @Test
+    void writeThatDoesNotFitTheSchemaRecordsNoModel() {
+        ok("PATCH", "", "{'strict_mode_config':{'enabled':true,'upsert_max_batchsize':1}}");
+        String point = "{'id':1,'vector':a<1,0>}";
+
+        assertThat(List.of(
+                        send("PUT", "/points", upsert("{'':a<1,0>,'v':[1,2,3]}")),
+                        send("PUT", "/points", upsert("{'':a<1,0>,'unknown':[1,2]}")),
+                        send("PUT", "/points", "{'shard_key':'k','points':[" + point + "]}"),
+                        send(
+                                "POST",
+                                "/points/batch",
+                                "{'operations':[{'upsert':{'points':[" + point + ",{'id':2,'vector':{}}]}}]}")))
+                .allSatisfy(
+                        reply -> assertThat(reply.statusCode()).as(reply.body()).isEqualTo(400));
+
+        assertNothingWritten();
+        ok("PUT", "/points", upsert("b<1,0>"));
+    }
+
+    @Test
     void oneOfTwoFirstWritersWins() {
         gate = new CompletableFuture<>();
         var first = async(() -> send("PUT", "/points", upsert("a<1,0>")));
