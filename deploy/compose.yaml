@@ -38,9 +38,9 @@ services:
   grape-3:
     <<: *node
     profiles: [scale]
-    command: [serve, --host, grape-3, --join, "grape-0:9410,grape-1:9410,grape-2:9410", --api-key-file, /run/secrets/admin.key]
+    command: [serve, --host, grape-3, --join, "grape-0:9410,grape-1:9410,grape-2:9410", --api-key-file, /run/secrets/join.key]
     environment: *settings
-    secrets: [ca.pem, node.pem, node.key, keys.yaml, admin.key]
+    secrets: [ca.pem, node.pem, node.key, keys.yaml, join.key]
     volumes: ["grape-3:/var/lib/grape"]
   prometheus:
     image: prom/prometheus
@@ -50,6 +50,12 @@ services:
     ports: ["127.0.0.1:9090:9090"]
   grafana:
     image: grafana/grafana
+    depends_on: [prometheus]
+    environment: { GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/grape.json }
+    volumes:
+      - ./grafana/provisioning/datasources:/etc/grafana/provisioning/datasources:ro
+      - ./grafana/provisioning/dashboards:/etc/grafana/provisioning/dashboards:ro
+      - ./grafana/grape.json:/etc/grafana/dashboards/grape.json:ro
     ports: ["127.0.0.1:3000:3000"]
 volumes: { grape-0: {}, grape-1: {}, grape-2: {}, grape-3: {} }
 secrets:
@@ -57,5 +63,5 @@ secrets:
   node.pem: { file: secrets/node.pem }
   node.key: { file: secrets/node.key }
   keys.yaml: { file: secrets/keys.yaml }
-  admin.key: { file: secrets/admin.key }
+  join.key: { file: secrets/join.key }
   metrics.key: { file: secrets/metrics.key }

@@ -4,7 +4,7 @@ groups:
   - name: grape
     rules:
       - alert: GrapeNodeDown
-        expr: up{job="grape"} == 0
+        expr: up{job=~".*grape.*"} == 0
         for: 1m
         labels: { severity: critical }
         annotations:

@@ -20,7 +20,7 @@
                 <include>data/README.md</include>
                 <include>data/glove-20k.gvec</include>
                 <include>deploy/grafana/*</include>
-                <include>deploy/kubernetes/*</include>
+                <include>deploy/helm/**</include>
                 <include>deploy/prometheus/*</include>
                 <include>deploy/systemd/*</include>
             </includes>

@@ -2,10 +2,14 @@ package io.grape.codecs;
 
 import io.grape.platform.HotPath;
 
-/** A client's access level. Each role includes the permissions of the roles declared before it. */
+/** A client's access level. A role includes what those before it may do with collections and points. */
 public enum Role {
+    /** May add a node to the cluster, which then needs a node's certificate to take part. May not read points. */
+    JOIN(0),
     /** May search and read points. */
     READ(1),
+    /** May read, and record that a backup has succeeded. */
+    BACKUP(1),
     /** May also upsert and delete points. */
     WRITE(2),
     /** May perform every operation, including creating and dropping collections. */
@@ -21,6 +25,16 @@ public enum Role {
     @HotPath
     public boolean allows(int templateId) {
         Operation operation = Operation.of(templateId);
-        return rank >= (operation == null ? ADMIN : operation.role()).rank;
+        if (operation == null) {
+            return this == ADMIN;
+        }
+        if (this == JOIN) {
+            // Every client needs the last three to connect.
+            return operation == Operation.JOIN_CLUSTER
+                    || operation == Operation.ROUTE_QUERY
+                    || operation == Operation.LIST_COLLECTIONS
+                    || operation == Operation.STATUS;
+        }
+        return rank >= operation.role().rank || (this == BACKUP && operation == Operation.RECORD_BACKUP);
     }
 }

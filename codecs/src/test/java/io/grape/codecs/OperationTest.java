@@ -108,4 +108,16 @@ class OperationTest {
     private static List<String> fieldNames(Message message) {
         return message.fields().stream().map(Field::name).toList();
     }
+
+    @Test
+    void joinAndBackupRolesEachAddOneOperation() {
+        assertThat(Operation.values())
+                .filteredOn(operation -> Role.JOIN.allows(operation.templateId()))
+                .containsExactlyInAnyOrder(
+                        Operation.JOIN_CLUSTER, Operation.ROUTE_QUERY, Operation.LIST_COLLECTIONS, Operation.STATUS);
+        assertThat(Operation.values())
+                .filteredOn(operation ->
+                        Role.BACKUP.allows(operation.templateId()) != Role.READ.allows(operation.templateId()))
+                .containsExactly(Operation.RECORD_BACKUP);
+    }
 }

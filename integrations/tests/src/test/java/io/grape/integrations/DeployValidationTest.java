@@ -4,40 +4,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grape.cli.GrapeCli;
 import io.grape.transport.FreePorts;
-import io.grape.transport.tls.DevelopmentCa;
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Validates the deployment files with the programs that read them. No container runs. */
 class DeployValidationTest {
     private static final Path DEPLOY = Path.of("../../deploy");
-    private static final Map<String, String> RESOURCES = Map.of(
-            "Service",
-            "/api/v1/namespaces/default/services",
-            "PodDisruptionBudget",
-            "/apis/policy/v1/namespaces/default/poddisruptionbudgets",
-            "CronJob",
-            "/apis/batch/v1/namespaces/default/cronjobs",
-            "StatefulSet",
-            "/apis/apps/v1/namespaces/default/statefulsets");
 
     private final List<Process> servers = new ArrayList<>();
 
     @TempDir
     private Path directory;
-
-    private int apiPort;
 
     @AfterEach
     void stopServers() {
@@ -65,48 +61,60 @@ class DeployValidationTest {
     }
 
     @Test
-    void kubernetesAcceptsEveryObject() throws Exception {
-        startApiServer();
-        List<String> objects = List.of(
-                Files.readString(DEPLOY.resolve("kubernetes/grape.yaml")).split("(?m)^---$", -1));
-        assertThatThrownBy(() -> create(objects.getLast().replace("livenessProbe", "livenessProb")))
-                .hasMessageContaining("unknown field");
-        assertThat(create(Files.readString(DEPLOY.resolve("kubernetes/backup.yaml"))))
-                .doesNotContainIgnoringCase("warning:");
-        for (String object : objects) {
-            assertThat(create(object)).doesNotContainIgnoringCase("warning:");
+    void grafanaIsGivenItsDataSourceAndDashboard() throws Exception {
+        JsonNode services = JsonMapper.shared()
+                .readTree(run("docker-compose", "-f", DEPLOY + "/compose.yaml", "config", "--format=json"))
+                .get("services");
+        Map<String, Path> mounts = new HashMap<>();
+        for (JsonNode volume : services.at("/grafana/volumes")) {
+            mounts.put(
+                    volume.get("target").asString(),
+                    Path.of(volume.get("source").asString()));
         }
+        assertThat(services.has("prometheus")).isTrue();
+        assertThat(mounts.get("/etc/grafana/provisioning/datasources").resolve("prometheus.yaml"))
+                .content()
+                .contains("http://prometheus:9090");
+        assertThat(mounts.get("/etc/grafana/provisioning/dashboards").resolve("grape.yaml"))
+                .content()
+                .contains("path: /etc/grafana/dashboards ");
+        assertThat(mounts.get("/etc/grafana/dashboards/grape.json")).isRegularFile();
     }
 
-    private void startApiServer() throws IOException {
-        List<Integer> ports = FreePorts.find(3);
-        apiPort = ports.get(0);
-        String etcd = "http://127.0.0.1:" + ports.get(1);
-        var tls = DevelopmentCa.issue(directory, "api", List.of("127.0.0.1"));
-        start(
-                "etcd",
-                "--data-dir=" + directory.resolve("etcd"),
-                "--listen-client-urls=" + etcd,
-                "--advertise-client-urls=" + etcd,
-                "--listen-peer-urls=http://127.0.0.1:" + ports.get(2));
-        start(
-                "kube-apiserver",
-                "--etcd-servers=" + etcd,
-                "--bind-address=127.0.0.1",
-                "--advertise-address=127.0.0.1",
-                "--endpoint-reconciler-type=none",
-                "--secure-port=" + apiPort,
-                "--tls-cert-file=" + tls.certificate(),
-                "--tls-private-key-file=" + tls.key(),
-                "--token-auth-file=" + Files.writeString(directory.resolve("tokens"), "test,test,1\n"),
-                "--service-account-issuer=test",
-                "--service-account-key-file=" + tls.certificate(),
-                "--service-account-signing-key-file=" + tls.key(),
-                "--service-cluster-ip-range=10.0.0.0/24");
-        awaitServers(() -> {
-            request("/readyz");
-            request("/api/v1/namespaces/default/services/kubernetes");
-        });
+    @ParameterizedTest
+    @ValueSource(strings = {"6333", "443"})
+    void unitOfANodeIsHardened(String httpPort) throws Exception {
+        PrintWriter out = new PrintWriter(new StringWriter());
+        assertThat(GrapeCli.run(
+                        out,
+                        out,
+                        "cluster",
+                        "init",
+                        directory.toString(),
+                        "--hosts=10.0.0.1",
+                        "--http-port=" + httpPort))
+                .isZero();
+        assertHardened(directory.resolve("10.0.0.1/grape.service"));
+    }
+
+    @Test
+    void unitOfTheBackupIsHardened() throws Exception {
+        assertHardened(DEPLOY.resolve("systemd/grape-backup.service"));
+
+        Path plain =
+                Files.writeString(directory.resolve("plain.service"), "[Service]\nUser=grape\nExecStart=/bin/true\n");
+        assertThatThrownBy(() -> assertHardened(plain)).hasMessageContaining("Overall exposure level");
+    }
+
+    /** The threshold is in tenths. The JVM needs writable code, /proc/sys and /dev/shm, and Grape calls mincore(2). */
+    private static void assertHardened(Path unit) throws Exception {
+        assertThat(run("systemd-analyze", "security", "--offline=true", "--threshold=39", unit.toString()))
+                .doesNotContain("Unknown key", "ignoring");
+        assertThat(unit)
+                .content()
+                .contains("\nSystemCallFilter=@system-service mincore\n")
+                .doesNotContainPattern(
+                        "(?m)^(MemoryDenyWriteExecute|ProcSubset|RemoveIPC|NoExecPaths|PrivateNetwork)=");
     }
 
     private void awaitServers(ThrowingRunnable check) {
@@ -123,25 +131,6 @@ class DeployValidationTest {
                 .redirectErrorStream(true)
                 .redirectOutput(new File("target", command[0] + ".log"))
                 .start());
-    }
-
-    private String create(String yaml) throws Exception {
-        String kind = yaml.replaceFirst("(?s).*?\nkind: (\\w+).*", "$1");
-        assertThat(RESOURCES).containsKey(kind);
-        return request(
-                RESOURCES.get(kind) + "?fieldValidation=Strict",
-                "-HContent-Type: application/yaml",
-                "--data-raw",
-                yaml);
-    }
-
-    /** Returns the headers and the body of a response, and fails unless it reports success. */
-    private String request(String path, String... options) throws Exception {
-        List<String> command = new ArrayList<>(List.of(
-                "curl", "-isS", "--fail-with-body", "--oauth2-bearer", "test", "--cacert", directory + "/ca.pem"));
-        command.addAll(List.of(options));
-        command.add("https://127.0.0.1:" + apiPort + path);
-        return run(command.toArray(String[]::new));
     }
 
     private static String run(String... command) throws Exception {

@@ -195,6 +195,7 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
 
     private String unit(Path data) {
         boolean isPrivileged = Math.min(port, Math.min(httpPort, grpcPort)) < FIRST_UNPRIVILEGED_PORT;
+        String capability = isPrivileged ? "CAP_NET_BIND_SERVICE" : "";
         return """
                 [Unit]
                 Description=Grape vector database
@@ -208,6 +209,8 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
                 StateDirectory=grape
                 StateDirectoryMode=0700
                 CacheDirectory=grape
+                # Receives the JVM's crash reports.
+                WorkingDirectory=/var/cache/grape
                 Environment=GRAPE_AOT_CACHE=/var/cache/grape
                 # A node exits after a fatal error, and some repairs need a restart.
                 Restart=on-failure
@@ -217,12 +220,34 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
                 LimitNOFILE=524288
                 UMask=0077
                 NoNewPrivileges=true
-                ProtectSystem=full
+                # For any other place that the node writes to, such as a log file, add ReadWritePaths.
+                ProtectSystem=strict
                 ReadWritePaths=%1$s
-                %2$s
+                PrivateTmp=true
+                # Do not add MemoryDenyWriteExecute (the JIT compiler), ProcSubset (/proc/sys), RemoveIPC (/dev/shm) or a noexec /tmp.
+                PrivateDevices=true
+                ProtectHome=read-only
+                ProtectProc=invisible
+                ProtectClock=true
+                ProtectControlGroups=true
+                ProtectHostname=true
+                ProtectKernelLogs=true
+                ProtectKernelModules=true
+                ProtectKernelTunables=true
+                LockPersonality=true
+                RestrictNamespaces=true
+                RestrictRealtime=true
+                RestrictSUIDSGID=true
+                RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK
+                SystemCallArchitectures=native
+                SystemCallFilter=@system-service mincore
+                SystemCallErrorNumber=EPERM
+                CapabilityBoundingSet=%2$s
+                %3$s
                 [Install]
                 WantedBy=multi-user.target
-                """.formatted(installed(data), isPrivileged ? "AmbientCapabilities=CAP_NET_BIND_SERVICE\n" : "");
+                """.formatted(
+                        installed(data), capability, isPrivileged ? "AmbientCapabilities=" + capability + "\n" : "");
     }
 
     private void validate(List<Host> hosts) throws IOException {

@@ -43,7 +43,7 @@ final class ClusterJoiner {
      * @param addresses endpoints or URLs of any members
      * @param host the node's address, or null to use the one that routes to the seeds
      * @param port the node's port, or null to use the first free one from the default, or on loopback from the seed's
-     * @param apiKey an admin key, or empty if the cluster requires none
+     * @param apiKey a key with the join or admin role, or empty if the cluster requires none
      */
     static void join(
             NodeConfig local, List<String> addresses, @Nullable String host, @Nullable Integer port, byte[] apiKey) {

@@ -50,7 +50,11 @@ final class KeysCommand extends BaseCommand implements Runnable {
     int add(
             @Parameters(paramLabel = "NAME", description = "Key name: 1 to 32 characters from a-z, 0-9 and -")
                     String name,
-            @Option(names = "--role", required = true, description = "Role to grant: read, write or admin") Role role,
+            @Option(
+                            names = "--role",
+                            required = true,
+                            description = "Role to grant: read, write, admin, backup or join")
+                    Role role,
             @Option(
                             names = "--collections",
                             split = ",",
@@ -110,7 +114,7 @@ final class KeysCommand extends BaseCommand implements Runnable {
             });
         } else {
             keys.forEach(key -> out.printf(
-                    "%-32s %-5s %s%n",
+                    "%-32s %-6s %s%n",
                     key.name(), key.role().name().toLowerCase(Locale.ROOT), String.join(",", key.collections())));
             out.flush();
         }

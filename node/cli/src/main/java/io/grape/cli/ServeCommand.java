@@ -76,7 +76,7 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
     @Option(
             names = "--api-key-file",
             paramLabel = "FILE",
-            description = "Admin API key for --join. Default: the environment variable GRAPE_API_KEY, "
+            description = "API key with the join or admin role. Default: the environment variable GRAPE_API_KEY, "
                     + "or else GRAPE_SERVER_API_KEY")
     private @Nullable Path keyFile;
 

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -108,7 +109,7 @@ class SecuredClusterTest {
 
     @Test
     void callerHasTheRoleOfItsKey() {
-        for (Role role : Role.values()) {
+        for (Role role : EnumSet.range(Role.READ, Role.ADMIN)) {
             assertThat(cluster.send(cluster.gateway(0), cluster.key(role), "GET", "/grape/v1/caller", "")
                             .body())
                     .containsIgnoringCase("\"" + role.name() + "\"");

@@ -29,10 +29,14 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 /** Checks the deployment files against the code. The integration tests validate their schemas. */
 class DeployFilesTest {
     private static final Path DEPLOY = Path.of("../../deploy");
+    private static final Path TEMPLATES = DEPLOY.resolve("helm/grape/templates");
 
     @Test
     void allYamlAndJsonFilesParse() throws IOException {
         for (Path file : files(".yaml", ".json")) {
+            if (file.startsWith(TEMPLATES)) {
+                continue;
+            }
             Iterable<Object> documents =
                     new Load(LoadSettings.builder().build()).loadAllFromString(Files.readString(file));
             assertThat(documents)
@@ -69,7 +73,7 @@ class DeployFilesTest {
                     .as(file.toString())
                     .containsAll(find("\\bGRAPE_[A-Z_]*[A-Z]\\b", Files.readString(file)));
         }
-        assertThat(find("path: /[a-z]+", Files.readString(DEPLOY.resolve("kubernetes/grape.yaml"))))
+        assertThat(find("path: /[a-z]+", Files.readString(TEMPLATES.resolve("statefulset.yaml"))))
                 .containsExactly("path: /livez", "path: /readyz", "path: /startupz");
     }
 
@@ -78,7 +82,7 @@ class DeployFilesTest {
         String dockerfile = Files.readString(DEPLOY.resolve("Dockerfile"));
         assertThat(dockerfile).contains("RUN ./mvnw", "bin/bundle-runtime", "ENTRYPOINT [\"/opt/grape/bin/grape\"]");
         assertThat(DEPLOY.resolveSibling(".dockerignore")).content().contains("!**/src/main", "\n**/target");
-        assertThat(DEPLOY.resolve("kubernetes/grape.yaml")).content().contains("/opt/grape/bin/grape serve");
+        assertThat(TEMPLATES.resolve("statefulset.yaml")).content().contains("/opt/grape/bin/grape serve");
     }
 
     @Test

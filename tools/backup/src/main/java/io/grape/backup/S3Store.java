@@ -119,7 +119,8 @@ final class S3Store implements ObjectStore {
         return new GrapeException(
                 ErrorCode.IO_FAILURE,
                 "cannot " + action + " s3://" + bucket + "/" + prefix + key + ": " + cause.getMessage()
-                        + "; check the bucket, --s3-endpoint, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+                        + "; check the bucket, --s3-endpoint, and either AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+                        + " or AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE",
                 cause);
     }
 }

@@ -1,7 +1,7 @@
 // Disables the buttons that the API key may not use. The node enforces the roles.
 import { get } from './api.js';
 
-const ROLES = ['read', 'write', 'admin'];
+const ROLES = ['read', 'backup', 'write', 'admin'];
 
 let current = 'read';
 

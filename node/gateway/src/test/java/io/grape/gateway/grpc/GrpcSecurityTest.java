@@ -91,7 +91,9 @@ class GrpcSecurityTest {
                     assertThat(code).isNotEqualTo(Status.Code.UNAUTHENTICATED);
                     assertThat(code == Status.Code.PERMISSION_DENIED)
                             .as("%s denied to %s", rpc.name(), role)
-                            .isEqualTo(code != Status.Code.UNIMPLEMENTED && role.compareTo(required(rpc.name())) < 0);
+                            .isEqualTo(code != Status.Code.UNIMPLEMENTED
+                                    && rpc.role() != null
+                                    && role.compareTo(required(rpc.name())) < 0);
                 }
             }
         }

@@ -1,4 +1,4 @@
-# Three or more nodes, each with a persistent volume. Create the secret first: docs/how-to/install.md#run-in-containers
+# The manifest of release 0.4.0, from which the Helm chart must take over. Never edit it.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,0 +1,4 @@
+# Grafana's data source for deploy/compose.yaml.
+apiVersion: 1
+datasources:
+  - { name: Prometheus, uid: prometheus, type: prometheus, access: proxy, url: "http://prometheus:9090", isDefault: true }
