@@ -73,18 +73,25 @@
             <validValue name="PARK_GROUP" description="Remove a group that owns no shards from the shard table">7</validValue>
             <validValue name="ABANDON_GROUP" description="Abandon a group that owns no shards and has lost its quorum">8</validValue>
             <validValue name="ADOPT_GROUP" description="Make the node the home of a group whose home node has another group">9</validValue>
+            <validValue name="ASSIGN_NON_VOTERS" description="Set the nodes that should hold a copy of the group without a vote">10</validValue>
+            <validValue name="USE_AUTOMATIC_LAYOUT" description="Let the settings decide when groups are added">11</validValue>
+            <validValue name="USE_FULL_COPIES" description="Keep one data group, and copy it to every node">12</validValue>
+            <validValue name="USE_PARTITIONS" description="Give every node a data group">13</validValue>
         </enum>
         <enum name="PlacementOperation" encodingType="uint8" description="Placement change requested by an operator">
             <validValue name="MOVE_REPLICA" description="Move one replica between nodes; a node id of -1 only adds or only removes a replica">0</validValue>
             <validValue name="DRAIN_NODE" description="Move all replicas off a node">1</validValue>
             <validValue name="CANCEL_DRAIN" description="Allow the node to host replicas again">2</validValue>
             <validValue name="REPLACE_NODE" description="Move all replicas of a node, which may be down, to one other node">3</validValue>
+            <validValue name="PARTITION" description="Give every node a data group; requires feature version 5">4</validValue>
+            <validValue name="UNPARTITION" description="Merge the data groups, and copy the result to every node; requires feature version 5">5</validValue>
         </enum>
         <enum name="ReplicaRole" encodingType="uint8" description="Role of a node in a group">
             <validValue name="VOTER" description="Voting member">0</validValue>
             <validValue name="LEARNER" description="Member that receives the log but does not vote">1</validValue>
-            <validValue name="WANTED" description="Planned voter that is not yet a member">2</validValue>
+            <validValue name="WANTED" description="Planned replica that is not yet a member">2</validValue>
             <validValue name="LEAVING" description="Voter scheduled for removal">3</validValue>
+            <validValue name="NON_VOTER" description="Permanent learner that has caught up and serves reads">4</validValue>
         </enum>
         <enum name="RebalanceAction" encodingType="uint8" description="Rebalancing step recorded by the metadata group">
             <validValue name="PAUSE" description="Stop starting planned migrations">0</validValue>
@@ -667,6 +674,11 @@
         <field name="supportedFeatureVersion" id="21" type="int32" description="Highest feature version that the node supports"/>
         <field name="clusterUid" id="40" type="int64" description="Random identifier of the cluster, or 0 until it has been assigned"/>
         <field name="lastBackupMs" id="60" type="int64" description="When the last backup succeeded, in ms since the epoch, or 0"/>
+        <field name="layout" id="61" type="uint8" sinceVersion="7" description="How the data is divided: 0 = automatic, 1 = full copies, 2 = partitioned"/>
+        <field name="diskBytes" id="62" type="int64" sinceVersion="7" description="Size of the replica's stores; for the metadata group, of all stores on the node"/>
+        <field name="diskLimitBytes" id="63" type="int64" sinceVersion="7" description="Size that all stores on the node may reach"/>
+        <field name="memoryBytes" id="64" type="int64" sinceVersion="7" description="Estimate of the memory that those stores need for fast searches"/>
+        <field name="memoryLimitBytes" id="65" type="int64" sinceVersion="7" description="Memory available to all stores on the node"/>
         <data name="syncPolicy" id="14" type="varStringEncoding" description="Name of the journal sync policy"/>
         <data name="dataDirectory" id="15" type="varStringEncoding" description="Path of the data directory"/>
         <data name="version" id="16" type="varStringEncoding" description="Grape version"/>
@@ -685,6 +697,7 @@
             <field name="leaderNodeId" id="8" type="int32" description="Leader, or -1"/>
             <field name="leaderTerm" id="12" type="int64" description="Leader's term"/>
             <field name="commitIndex" id="13" type="int64" description="Node's commit index; 0 if it hosts no replica"/>
+            <field name="nonVoters" id="15" type="int32" sinceVersion="7" description="Number of the last members that have no vote"/>
             <data name="members" id="10" type="varDataEncoding" description="Node id of each replica, as int32"/>
         </group>
         <data name="shardToGroup" id="9" type="varDataEncoding" description="Owner of each shard, as int16"/>
@@ -1272,9 +1285,9 @@
         <field name="nodeId" id="4" type="int32" description="DRAIN and CANCEL_DRAIN: the drained node. CREATE_GROUP and ADOPT_GROUP: the group's home node. Otherwise -1"/>
         <field name="toNodeId" id="5" type="int32" description="DRAIN: node that receives the replicas, or -1"/>
         <field name="configurationIndex" id="6" type="int64" description="Membership version that ASSIGN is based on, or that REPORT describes"/>
-        <group name="nodes" id="7" dimensionType="groupSizeEncoding" description="ASSIGN and CREATE_GROUP: desired voters. REPORT: current members">
+        <group name="nodes" id="7" dimensionType="groupSizeEncoding" description="ASSIGN and CREATE_GROUP: desired voters. ASSIGN_NON_VOTERS: desired non-voters. REPORT: current members">
             <field name="nodeId" id="8" type="int32" description="Node id"/>
-            <field name="role" id="9" type="ReplicaRole" description="REPORT: VOTER or LEARNER. Otherwise WANTED. A planned ASSIGN also lists the previous desired nodes as VOTER, and is ignored if they have changed"/>
+            <field name="role" id="9" type="ReplicaRole" description="REPORT: VOTER, LEARNER or NON_VOTER. Otherwise WANTED. A planned ASSIGN also lists the previous desired nodes as VOTER, and is ignored if they have changed"/>
         </group>
     </sbe:message>
     <sbe:message name="RegisterNode" id="340" description="Metadata log command: adds a node unless its id or endpoint is taken, or updates its zone, weight and feature version">

@@ -87,7 +87,7 @@ public final class ClusterAdmin {
      * Adds a node under a given id.
      *
      * <p>The node joins the metadata group as a learner and is promoted to voter once it has caught up. It is then
-     * assigned replicas, and a new data group if the cluster uses one group per node. The node's own configuration
+     * assigned replicas, and a new data group if the cluster is partitioned. The node's own configuration
      * must list the initial members and the node itself, marked {@code joining}.
      *
      * @param nodeId an id that no other node has ever used
@@ -170,6 +170,20 @@ public final class ClusterAdmin {
      */
     public void replace(int oldNodeId, int newNodeId) {
         execute(router.request().changePlacement(PlacementOperation.REPLACE_NODE, NO_GROUP, oldNodeId, newNodeId));
+    }
+
+    /** Prepares the division of the data into one group per node. Nothing changes until the result is started. */
+    public LayoutChange partition() {
+        return new LayoutChange(this, new ShardAdmin(router), true);
+    }
+
+    /** Prepares the reverse of {@link #partition}: one data group, with a full copy on each of up to nine nodes. */
+    public LayoutChange unpartition() {
+        return new LayoutChange(this, new ShardAdmin(router), false);
+    }
+
+    void changeLayout(PlacementOperation operation) {
+        execute(router.request().changePlacement(operation, NO_GROUP, NO_NODE, NO_NODE));
     }
 
     private void execute(ClientRequest request) {

@@ -10,8 +10,10 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
+import io.grape.shards.health.Capacity;
 import io.grape.shards.health.ClusterHealth;
 import io.grape.shards.health.Problem;
+import io.grape.shards.replicas.Layout;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -99,6 +101,8 @@ class ClusterStatusTest {
                 FeatureVersion.BASELINE,
                 FeatureVersion.LATEST,
                 0,
+                Layout.AUTOMATIC,
+                Capacity.UNKNOWN,
                 problems);
     }
 

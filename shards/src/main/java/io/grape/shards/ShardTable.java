@@ -175,6 +175,11 @@ public final class ShardTable {
         return slot < 0 ? ShardCoverage.NONE : groupCoverage[slot];
     }
 
+    /** Returns the number of shards that a group owns. */
+    public int shardCountOf(int groupId) {
+        return coverageOf(groupId).count();
+    }
+
     /** Returns the groups in ascending id order. */
     public List<ShardGroup> groups() {
         return List.of(groups);

@@ -105,6 +105,7 @@ public final class ShardTableCodec {
                     .leaderNodeId(leaders.nodeId(group.groupId()))
                     .leaderTerm(leaders.term(group.groupId()))
                     .commitIndex(leaders.commitIndex(group.groupId()))
+                    .nonVoters(group.nonVoterCount())
                     .putMembers(members, 0, members.length);
         }
         int entryCount = sendFullTable ? shardCount : 0;
@@ -149,7 +150,9 @@ public final class ShardTableCodec {
         for (RouteReplyDecoder.GroupsDecoder group : reply.groups()) {
             int groupId = group.groupId();
             int leaderNodeId = group.leaderNodeId();
-            groups.add(new ShardGroup(groupId, leaderNodeId, members(group)));
+            int nonVoters =
+                    group.nonVoters() == RouteReplyDecoder.GroupsDecoder.nonVotersNullValue() ? 0 : group.nonVoters();
+            groups.add(new ShardGroup(groupId, leaderNodeId, members(group), nonVoters));
         }
         int ownersLength = reply.shardToGroupLength();
         if (ownersLength == 0) {

@@ -83,6 +83,7 @@ final class FaultInjector {
             case Fault.AtStep atStep -> cluster.migrations().inject(atStep);
             case Fault.ReplayCommands replay -> cluster.migrations().inject(replay);
             case Fault.Join join -> cluster.placement().inject(join);
+            case Fault.ChangeLayout change -> cluster.placement().inject(change);
             case Fault.Leave leave -> cluster.placement().inject(leave);
             case Fault.MoveReplica move -> cluster.placement().inject(move);
             case Fault.AtReplicaStep atStep -> cluster.placement().inject(atStep);

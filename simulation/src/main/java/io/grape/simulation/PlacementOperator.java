@@ -12,6 +12,7 @@ import io.grape.shards.rebalance.ShardRebalancePlan;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.replicas.Layout;
 import io.grape.shards.replicas.ReplicaMove;
 import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.simulation.fault.Fault;
@@ -88,6 +89,10 @@ final class PlacementOperator {
                 if (cluster.isProvisioned(node)) {
                     pendingRequests.add((leader, state) -> leave(leader, state, node));
                 }
+            }
+            case Fault.ChangeLayout(int partitioned) -> {
+                pendingRequests.removeIf(LayoutRequest.class::isInstance);
+                pendingRequests.add(new LayoutRequest(partitioned == 1 ? Layout.PARTITIONED : Layout.FULL_COPIES));
             }
             case MoveReplica move -> pendingRequests.add(new Relocation(move));
             case AtReplicaStep atStep -> armedFaults.add(atStep);
@@ -192,6 +197,13 @@ final class PlacementOperator {
                 .isForced(BooleanType.FALSE)
                 .endpoint(endpoint);
         propose(leader, buffer, MessageHeaderEncoder.ENCODED_LENGTH + change.encodedLength());
+    }
+
+    private record LayoutRequest(Layout layout) implements AdminRequest {
+        @Override
+        public boolean advance(SimNode leader, ClusterState state) {
+            return state.layout() == layout || !commands(leader).setLayout(layout);
+        }
     }
 
     /** A manual replica move. Source and target nodes are chosen once the group's membership has settled. */
@@ -364,12 +376,15 @@ final class PlacementOperator {
         boolean keepsOneGroup = config.groups() == 1
                 && !ReplicaPlanner.outnumberReplicas(
                         state.nodes().size(), config.placement().replicas());
-        boolean lacksGroup = config.groupCapacity() > config.groups()
-                && !keepsOneGroup
-                && owners.size() < Math.min(state.nodes().size(), config.shards());
+        boolean isBelowOnePerNode = owners.size() < Math.min(state.nodes().size(), config.shards());
+        boolean hasWrongGroups = switch (view.layout()) {
+            case AUTOMATIC -> config.groupCapacity() > config.groups() && !keepsOneGroup && isBelowOnePerNode;
+            case PARTITIONED -> isBelowOnePerNode;
+            case FULL_COPIES -> owners.size() > 1;
+        };
         if (!isSettled()
                 || !cluster.isConverged()
-                || lacksGroup
+                || hasWrongGroups
                 || state.rebalance().isRunning()
                 || !state.activeMigrations().isEmpty()) {
             return false;
@@ -378,7 +393,9 @@ final class PlacementOperator {
                 view.groups(), state.nodes(), view.drains(), config.placement().replicas(), List.of(), Map.of());
         var shards = ShardRebalancePlan.of(
                 state.table(), owners, List.of(), UnitStats.unknown(config.shards()), NodeSettings.PLANNER);
-        return replicas.nextAssignments().isEmpty() && !shards.isWorthwhile();
+        return replicas.nextAssignments().isEmpty()
+                && replicas.nextNonVoters(view.layout()).isEmpty()
+                && !shards.isWorthwhile();
     }
 
     /** Describes the pending requests, unsettled groups and active migrations for a failure message. */
@@ -399,7 +416,7 @@ final class PlacementOperator {
     }
 
     /**
-     * Returns whether the metadata leader lists the node as a voter of the group. For the metadata group, learners
+     * Returns whether the metadata leader lists the node as a voter or non-voter of the group. For the metadata group, learners
      * count too.
      */
     boolean isRegistered(int groupId, int nodeId) {
@@ -411,7 +428,8 @@ final class PlacementOperator {
             return leader.raft(groupId).membership().isMember(nodeId);
         }
         GroupReplicas group = stateOf(leader).replicas().group(groupId);
-        return group != null && group.voters().contains(nodeId);
+        return group != null
+                && (group.voters().contains(nodeId) || group.nonVoters().contains(nodeId));
     }
 
     /** Returns whether the group has been bootstrapped and has reported its members to the metadata leader. */

@@ -113,6 +113,7 @@ final class SimCluster implements AutoCloseable {
                 config.groups(),
                 config.groupCapacity(),
                 config.placement().replicas(),
+                config.placement().layouts() > 0,
                 config.placement().rebalances(),
                 config.shards(),
                 hasLeases(seed),

@@ -75,7 +75,9 @@ public final class Simulation {
         List<TimedFault> faults = new ArrayList<>(baseScript
                 .without(fault -> fault instanceof Fault.ChangeMembership || fault instanceof Fault.FlipBit)
                 .faults());
-        faults.addAll(new PlacementScriptGenerator(random, placementParams()).generate());
+        var generator = new PlacementScriptGenerator(random, placementParams());
+        faults.addAll(generator.generate());
+        faults.addAll(generator.generateLayoutChanges(config.placement().layouts(), MigrationStage.count()));
         return new FaultScript(faults);
     }
 

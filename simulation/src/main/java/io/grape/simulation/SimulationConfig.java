@@ -64,7 +64,8 @@ public record SimulationConfig(
     /**
      * Returns a copy whose cluster is chosen by a seed. Half of the seeds have one group, which is cheapest and gives
      * its log the most contention. A quarter migrate shards between groups, and a quarter also move replicas.
-     * An eighth of the clusters with one group gain nodes, and divide it if these outnumber the replicas.
+     * An eighth of the clusters with one group gain nodes, and divide it if these outnumber the replicas. In a twelfth
+     * of the seeds, the operator chooses between full copies and partitions.
      */
     public SimulationConfig variedBy(long seed) {
         SplittableRandom random = new SplittableRandom(~seed);
@@ -86,6 +87,13 @@ public record SimulationConfig(
         } else if (kind == 1 && random.nextInt(4) == 0) {
             nodeCount = random.nextInt(2, 4);
             changes = new PlacementConfig(random.nextInt(1, 3), random.nextInt(2), 3, 0, 0, true, 0);
+        } else if (kind == 0 && random.nextInt(3) == 0) {
+            groupCount = random.nextInt(3) == 0 ? 3 : 1;
+            nodeCount = 3;
+            int joins = random.nextInt(1, 3);
+            int replicaMoves = random.nextInt(4) / 3;
+            changes = new PlacementConfig(
+                    joins, random.nextInt(2), 3, replicaMoves, random.nextInt(5) / 4, true, 0, random.nextInt(1, 4));
         }
         int moves = groupCount == 1 ? 0 : random.nextInt(1, 7);
         return new SimulationConfig(
@@ -104,7 +112,7 @@ public record SimulationConfig(
     public int groupCapacity() {
         boolean isDefault = groups == 1 && nodes <= placement.replicas();
         boolean grows = placement.joins() > 0 && (groups == nodes || isDefault);
-        return grows ? totalNodes() : groups;
+        return grows || placement.layouts() > 0 ? totalNodes() : groups;
     }
 
     /** Returns a copy with the given defect. */

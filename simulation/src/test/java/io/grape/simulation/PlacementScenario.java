@@ -65,6 +65,20 @@ class PlacementScenario {
         }
     }
 
+    @ParameterizedTest(name = "{0} groups, {1} layouts")
+    @CsvSource({"1, 1, 0", "1, 2, 16", "3, 1, 16"})
+    @Tag("extended")
+    void fullCopiesArePartitionedAndMergedUnderFaults(int groups, int layouts, long minMigrations) {
+        Simulation simulation = new Simulation(SimulationConfig.of(3)
+                .withGroups(groups)
+                .with(new PlacementConfig(2, 1, 3, 0, 0, true, 1000, layouts)));
+        for (long seed = 1; seed <= scaled(1); seed++) {
+            RunResult result = simulation.run(seed);
+            assertThat(result.violation()).as("seed %d", seed).isNull();
+            assertThat(result.stats().committedMigrations()).isBetween(minMigrations, 20 * minMigrations);
+        }
+    }
+
     @Test
     @Tag("extended")
     void unevenClusterFailsBalanceCheck() {

@@ -70,6 +70,9 @@ import org.jspecify.annotations.Nullable;
  * the live data to a new store.
  */
 public final class PointStore implements AutoCloseable {
+    /** A row record of 64 bytes, and about 100 for the id map and other native arrays. */
+    private static final int MEMORY_PER_ROW_BYTES = 164;
+
     private final Path directory;
     private final DirectoryLock lock;
     private final DiskBudget budget;
@@ -420,6 +423,16 @@ public final class PointStore implements AutoCloseable {
     @HotPath
     public long fileBytes() {
         return budget.reservedBytes();
+    }
+
+    /** Estimates the memory for the codes, graphs, row records and id map, without which searches wait for the disk. Thread-safe. */
+    public long requiredMemoryBytes() {
+        long rowBytes = MEMORY_PER_ROW_BYTES;
+        for (StoredColumn column : rows.files().columns()) {
+            StoreGraph graph = graph(column.column().id());
+            rowBytes += graph == null ? 0 : graph.graph().nodeBytes();
+        }
+        return rowBytes * rows.rowCount();
     }
 
     /** Returns the number of bytes that compaction would free, excluding indexes. Writer thread only. */

@@ -3,6 +3,7 @@ package io.grape.chaos;
 import io.grape.cli.OptionRules;
 import io.grape.raft.journal.JournalBackEnd;
 import io.grape.testbed.DiskMode;
+import io.grape.testbed.FaultyCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -63,6 +64,12 @@ final class ChaosCommand implements Callable<Integer> {
             description = "Number of data groups (default: one per node). With 32 or more, idle groups hibernate.")
     private int groups;
 
+    @Option(
+            names = "--full-copies",
+            description =
+                    "Start with one group on every node. Migration faults then partition and merge the cluster in turn.")
+    private boolean hasFullCopies;
+
     @Option(names = "--defect", hidden = true, description = "Inject a known bug that the run must detect.")
     @Nullable
     private String defect;
@@ -99,7 +106,7 @@ final class ChaosCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        OptionRules.of(spec).positive("--runs", "--minutes");
+        OptionRules.of(spec).positive("--runs", "--minutes").excludes("--full-copies", "--groups");
         if (groups < 0 || groups == 1) {
             throw new ParameterException(
                     spec.commandLine(), "--groups must be at least 2 so that shards can migrate, but was " + groups);
@@ -119,7 +126,7 @@ final class ChaosCommand implements Callable<Integer> {
             ChaosRun.Settings settings = new ChaosRun.Settings(
                     firstSeed + run,
                     nodes,
-                    groups,
+                    hasFullCopies ? FaultyCluster.FULL_COPIES : groups,
                     duration,
                     directory,
                     diskMode,

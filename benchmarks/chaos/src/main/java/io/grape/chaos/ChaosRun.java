@@ -90,7 +90,7 @@ public final class ChaosRun {
      *
      * @param seed seed for the fault schedule and the clients
      * @param nodes number of node processes
-     * @param groups number of data groups, or 0 for one per node
+     * @param groups number of data groups, 0 for one per node, or {@link FaultyCluster#FULL_COPIES}
      * @param duration how long to inject faults, excluding the time spent waiting for repairs
      * @param directory parent directory for data and logs, which are deleted if the run passes
      * @param disks how node storage is provided
@@ -118,7 +118,8 @@ public final class ChaosRun {
         /** Returns a command that reproduces this fault schedule, given the same network mode. */
         public String command() {
             return "./grape chaos --seed " + seed + " --nodes " + nodes + " --minutes " + duration.toMillis() / 60_000.0
-                    + (groups == 0 ? "" : " --groups " + groups)
+                    + (groups > 0 ? " --groups " + groups : "")
+                    + (groups == FaultyCluster.FULL_COPIES ? " --full-copies" : "")
                     + (faults.isEmpty() ? "" : " --faults " + String.join(",", faults))
                     + (defect == null ? "" : " --defect " + defect)
                     + " --threading " + threading + (journal == JournalBackEnd.MAPPED ? " --mapped-journal" : "")
@@ -147,7 +148,8 @@ public final class ChaosRun {
                 monitorClient,
                 collection,
                 shared,
-                RandomGeneratorFactory.of("L64X128MixRandom").create(~settings.seed()));
+                RandomGeneratorFactory.of("L64X128MixRandom").create(~settings.seed()),
+                settings.groups() == FaultyCluster.FULL_COPIES ? new LayoutChanges(monitorClient) : null);
         this.schedule = new FaultSchedule(random, settings.faults(), cluster.hasNetwork());
         this.backups = new BackupCheck(
                 cluster.processes(), settings.directory().resolve("chaos-" + settings.seed(), "backups"));
@@ -241,6 +243,10 @@ public final class ChaosRun {
                                                 + entry.getValue().summary())
                                         .collect(Collectors.joining(", ")),
                         "damage: " + nemesis.damage().summary(),
+                        "layout: "
+                                + (nemesis.layouts() == null
+                                        ? "fixed"
+                                        : nemesis.layouts().summary()),
                         "atomic: " + atomicWrites.summary(),
                         "backups: " + backups.summary(),
                         "purges: " + purges.summary(),
@@ -261,6 +267,18 @@ public final class ChaosRun {
                     runFault(event);
                 }
                 nemesis.damage().awaitRepaired();
+            }
+            // A short run must also complete both directions, and other faults must overlap them.
+            long limitNs = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
+            while (violations.isEmpty()
+                    && nemesis.layouts() != null
+                    && !nemesis.layouts().hasCompletedBoth()) {
+                if (System.nanoTime() > limitNs) {
+                    violations.add("the layout did not change in both directions: "
+                            + nemesis.layouts().summary());
+                }
+                runFault(FaultEvent.generate(FaultEvent.Kind.MIGRATION, random));
+                runFault(FaultEvent.generate(FaultEvent.Kind.KILL, random));
             }
         } catch (GrapeException e) {
             violations.add(e.toString());
@@ -405,14 +423,16 @@ public final class ChaosRun {
         return !monitorClient.shards().rebalance().isRunning()
                 && placement.isSettled()
                 && matchesCachedTable(placement)
-                && placement.groups().stream()
-                        .allMatch(group -> group.shards() == 0
-                                || (group.phase() == ReplicaPlacement.Phase.SERVING
-                                        && group.replicas().size()
-                                                == Math.min(
-                                                        cluster.size(),
-                                                        PlacementSettings.defaults()
-                                                                .replicas())));
+                && (nemesis.layouts() == null
+                        ? placement.groups().stream().allMatch(this::isEmptyOrFullyReplicated)
+                        : nemesis.layouts().isComplete());
+    }
+
+    private boolean isEmptyOrFullyReplicated(ReplicaPlacement.Group group) {
+        int replicas = Math.min(cluster.size(), PlacementSettings.defaults().replicas());
+        return group.shards() == 0
+                || (group.phase() == ReplicaPlacement.Phase.SERVING
+                        && group.replicas().size() == replicas);
     }
 
     /** The ledger check selects nodes by the client's shard table, which may lag behind the last migration. */

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Injects the fault described by a {@link FaultEvent}. The fault lasts until {@link FaultyCluster#heal}. Not
@@ -41,13 +42,16 @@ final class Nemesis {
     private final FigureEight figureEight;
     private final NetworkFaults networkFaults;
     private final DiskDamage damage;
+    private final @Nullable LayoutChanges layouts;
 
     Nemesis(
             FaultyCluster cluster,
             GrapeClient client,
             CollectionInfo collection,
             ChaosClient.SharedState shared,
-            RandomGenerator random) {
+            RandomGenerator random,
+            @Nullable LayoutChanges layouts) {
+        this.layouts = layouts;
         this.cluster = cluster;
         this.client = client;
         this.shared = shared;
@@ -57,6 +61,12 @@ final class Nemesis {
         this.figureEight = new FigureEight(cluster, client, largePoints, shared);
         this.networkFaults = new NetworkFaults(cluster);
         this.damage = new DiskDamage(cluster, client, collection.id(), random);
+    }
+
+    /** Returns what changes the layout in place of single migrations, or null if the layout is fixed. */
+    @Nullable
+    LayoutChanges layouts() {
+        return layouts;
     }
 
     DiskDamage damage() {
@@ -131,7 +141,7 @@ final class Nemesis {
                 cluster.faults(victim).advanceClockMs(jumpMs);
                 yield "clock of node " + victim + " advanced by " + jumpMs + " ms";
             }
-            case MIGRATION -> migrateShards(event);
+            case MIGRATION -> layouts == null ? migrateShards(event) : layouts.advance();
             case FIGURE_8 -> figureEight.run(random);
             case MEMBERSHIP -> transientNode.advance(event.killsProcess());
             case PARTITION -> networkFaults.partition(victim, event);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.journal.JournalBackEnd;
 import io.grape.testbed.DiskMode;
+import io.grape.testbed.FaultyCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -32,6 +33,7 @@ class ChaosScenario {
     void acknowledgedWritesSurviveAndHistoryIsLinearizable(@TempDir Path directory) throws IOException {
         // Each bit flip waits for its repair, so this run, which CI includes, has only one kind.
         run(
+                0,
                 Threading.MIXED,
                 JournalBackEnd.WRITE,
                 FAULTS.stream()
@@ -45,17 +47,29 @@ class ChaosScenario {
     @CsvSource({"SHARED, MAPPED", "DEDICATED, WRITE"})
     void holdsWithEveryNodeInTheSameMode(Threading threading, JournalBackEnd journal, @TempDir Path directory)
             throws IOException {
-        run(threading, journal, FAULTS, directory);
+        run(0, threading, journal, FAULTS, directory);
     }
 
-    private static void run(Threading threading, JournalBackEnd journal, List<String> faults, Path directory)
+    @Test
+    @Tag("slow")
+    void holdsWhileFullCopiesArePartitionedAndMerged(@TempDir Path directory) throws IOException {
+        run(
+                FaultyCluster.FULL_COPIES,
+                Threading.MIXED,
+                JournalBackEnd.WRITE,
+                List.of("membership", "migration", "wipe"),
+                directory);
+    }
+
+    private static void run(
+            int groups, Threading threading, JournalBackEnd journal, List<String> faults, Path directory)
             throws IOException {
         StringWriter output = new StringWriter();
 
         ChaosRun.Settings settings = new ChaosRun.Settings(
                 SEED,
                 3,
-                0,
+                groups,
                 Duration.ofSeconds(12),
                 directory,
                 DiskMode.detect(directory, output::write),

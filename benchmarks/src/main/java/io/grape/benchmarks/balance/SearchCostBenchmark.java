@@ -62,7 +62,7 @@ public final class SearchCostBenchmark extends ClusterBenchmark {
     private double seconds = 10;
 
     /** The counters of one node. */
-    private record Usage(double cpuSeconds, double requests, double peerMessages, double rowsRead) {}
+    record Usage(double cpuSeconds, double requests, double peerMessages, double rowsRead) {}
 
     @Override
     protected Map<String, Object> quickOptions() {
@@ -131,7 +131,7 @@ public final class SearchCostBenchmark extends ClusterBenchmark {
                 .higher("recall", 3, recall(target, queries));
     }
 
-    private static double recall(LongFunction<CollectionClient> target, List<QueryRequest> queries) {
+    static double recall(LongFunction<CollectionClient> target, List<QueryRequest> queries) {
         double sum = 0;
         for (int i = 0; i < RECALL_QUERIES; i++) {
             int[] exact = Points.checkedIds(target.apply(i).query(queries.get(i).exact(true)));
@@ -143,9 +143,9 @@ public final class SearchCostBenchmark extends ClusterBenchmark {
         return sum / RECALL_QUERIES;
     }
 
-    private static List<Usage> readUsage(BenchCluster cluster) {
-        return IntStream.rangeClosed(1, cluster.pids().size())
-                .mapToObj(node -> {
+    static List<Usage> readUsage(BenchCluster cluster) {
+        return cluster.processes().nodeIds().stream()
+                .map(node -> {
                     Scrape metrics = cluster.scrape(node);
                     return new Usage(
                             cluster.usage(node).cpuSeconds(),
@@ -156,13 +156,13 @@ public final class SearchCostBenchmark extends ClusterBenchmark {
                 .toList();
     }
 
-    private static double[] increases(List<Usage> before, List<Usage> after, ToDoubleFunction<Usage> counter) {
+    static double[] increases(List<Usage> before, List<Usage> after, ToDoubleFunction<Usage> counter) {
         return IntStream.range(0, before.size())
                 .mapToDouble(i -> counter.applyAsDouble(after.get(i)) - counter.applyAsDouble(before.get(i)))
                 .toArray();
     }
 
-    private static double sum(double[] values) {
+    static double sum(double[] values) {
         return Arrays.stream(values).sum();
     }
 

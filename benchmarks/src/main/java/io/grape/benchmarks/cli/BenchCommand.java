@@ -1,6 +1,7 @@
 package io.grape.benchmarks.cli;
 
 import io.grape.benchmarks.balance.BalanceBenchmark;
+import io.grape.benchmarks.balance.LayoutBenchmark;
 import io.grape.benchmarks.balance.SearchCostBenchmark;
 import io.grape.benchmarks.capacity.CapacityBenchmark;
 import io.grape.benchmarks.failover.FailoverBenchmark;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Command;
             MicroCommand.class,
             QueriesBenchmark.class,
             ReplicasBenchmark.class,
+            LayoutBenchmark.class,
             ReplicationBenchmark.class,
             ScaleOutBenchmark.class,
             SoakBenchmark.class,

@@ -52,7 +52,7 @@ public class PlannerBenchmark {
             List<Integer> voters = IntStream.range(groupId, groupId + REPLICATION_FACTOR)
                     .mapToObj(i -> 1 + i % nodes)
                     .toList();
-            replicas.reportMembers(groupId, 1, voters, List.of());
+            replicas.reportMembers(groupId, 1, voters, List.of(), List.of());
             replicas.assign(groupId, 1, voters, false);
         }
         replicaPlanner =

@@ -125,7 +125,7 @@ public final class ReplicasBenchmark extends ClusterBenchmark {
         }
     }
 
-    /** Three nodes have one data group by default. */
+    /** A new cluster has one data group by default. */
     private static int leaderOfData(BenchCluster cluster) {
         int group = cluster.client().groupIds().getLast();
         int leader = cluster.processes().nodeIds().stream()

@@ -73,6 +73,15 @@ class BenchmarkSmokeScenario {
     }
 
     @Test
+    void aFourthFullCopyReadsNoMoreRowsPerSearch() throws Exception {
+        CommandResult result = bench("layouts --quick --dir DIR");
+
+        assertThat(result.tableValue("4 nodes, full copies", "rows read"))
+                .isLessThan(1.1 * result.tableValue("3 nodes, full copies", "rows read"));
+        assertThat(result.tableValue("3 nodes, partitioned", "commit p50 ms")).isPositive();
+    }
+
+    @Test
     void balanceReportsLoadPerNode() throws Exception {
         CommandResult result = bench("balance --quick --dir DIR");
 

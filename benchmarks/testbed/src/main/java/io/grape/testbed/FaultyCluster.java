@@ -28,6 +28,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A local cluster of node processes that supports fault injection. Not thread-safe. */
 public final class FaultyCluster implements AutoCloseable {
+    /** In place of a number of groups, selects the default layout, which an operator can partition. */
+    public static final int FULL_COPIES = -1;
+
+    /** Few enough that a change of the layout can finish between faults. */
+    private static final int FULL_COPIES_SHARDS = 64;
+
     /** JVM options for frequently restarted processes: a small heap and C1 compilation only. */
     public static final List<String> FAST_START_JVM_OPTIONS =
             List.of("-Xms32m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
@@ -48,7 +54,7 @@ public final class FaultyCluster implements AutoCloseable {
      * Configuration of the nodes.
      *
      * @param jvmOptions JVM options for each process
-     * @param groups number of data groups, or 0 for one per node
+     * @param groups number of data groups, 0 for one per node, or {@link #FULL_COPIES}
      * @param configuration maps a node id to YAML sections to append to its configuration
      * @param disks how node storage is provided
      * @param hasNetwork whether to use a {@link Network} instead of loopback
@@ -108,7 +114,12 @@ public final class FaultyCluster implements AutoCloseable {
                 false);
         FaultyCluster chaos = new FaultyCluster(cluster, directory, options.disks(), network);
         try {
-            cluster.setClusterKey("groups", options.groups() == 0 ? "per-node" : options.groups());
+            if (options.groups() == FULL_COPIES) {
+                cluster.setClusterKey("initial-groups", 1);
+                cluster.setClusterKey("shards", FULL_COPIES_SHARDS);
+            } else {
+                cluster.setClusterKey("groups", options.groups() == 0 ? "per-node" : options.groups());
+            }
             for (int node = 1; node <= nodes; node++) {
                 Path file = chaos.nodeDirectory(node).resolve("node.yaml");
                 Files.writeString(file, options.configuration().apply(node), StandardOpenOption.APPEND);

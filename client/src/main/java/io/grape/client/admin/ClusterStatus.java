@@ -2,6 +2,7 @@ package io.grape.client.admin;
 
 import io.grape.shards.health.ClusterHealth;
 import io.grape.shards.health.Health;
+import io.grape.shards.replicas.Layout;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -42,10 +43,12 @@ public record ClusterStatus(List<Node> nodes, List<Group> groups, int shards, He
      *
      * @param groupId group id
      * @param members ids of the nodes that host a replica
+     * @param voters the members that count towards a quorum; the others only serve reads
      * @param replicas status of each replica that responded
      * @param shards number of shards that the group owns
      */
-    public record Group(int groupId, List<Integer> members, List<NodeStatus> replicas, int shards) {
+    public record Group(
+            int groupId, List<Integer> members, List<Integer> voters, List<NodeStatus> replicas, int shards) {
         /** Returns the reported leader with the highest term, or -1 if no replica reports a leader. */
         public int leaderNodeId() {
             return replicas.stream()
@@ -109,12 +112,27 @@ public record ClusterStatus(List<Node> nodes, List<Group> groups, int shards, He
         return assessment.reasons();
     }
 
+    /** Returns what an operator should do before it becomes a problem, such as partitioning the cluster. */
+    public List<String> advice() {
+        return assessment.advice();
+    }
+
+    /** Returns the layout that the cluster has or is changing to; automatic if no node responded. */
+    public Layout layout() {
+        return groups.getFirst().replicas().stream()
+                .max(Comparator.comparingLong(NodeStatus::appliedIndex))
+                .map(NodeStatus::layout)
+                .orElse(Layout.AUTOMATIC);
+    }
+
     /** Explains which writes are atomic with the current number of data groups. */
     public String atomicity() {
         int dataGroups = groups.size() - 1;
+        String outlook = layout() == Layout.FULL_COPIES
+                ? "A node that joins takes a full copy, so this holds until the cluster is partitioned."
+                : "If groups are added as nodes join, only writes to one point or one shard key stay atomic.";
         return dataGroups == 1
-                ? "1 data group: every write of up to 8 MiB is atomic. If groups are added, as by default when nodes"
-                        + " outnumber replicas, only writes to one point or one shard key stay atomic."
+                ? "1 data group: every write of up to 8 MiB is atomic. " + outlook
                 : dataGroups + " data groups: a write of up to 8 MiB to one point or one shard key is atomic."
                         + " Other batches and writes by filter are not.";
     }

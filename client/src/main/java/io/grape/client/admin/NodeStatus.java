@@ -1,6 +1,8 @@
 package io.grape.client.admin;
 
+import io.grape.shards.health.Capacity;
 import io.grape.shards.health.Problem;
+import io.grape.shards.replicas.Layout;
 import java.util.List;
 
 /**
@@ -23,10 +25,12 @@ import java.util.List;
  * @param dataDirectory path of the node's data directory
  * @param version the Grape version that the node runs
  * @param corruption why the replica is quarantined, or an empty string if it is not
- * @param desiredReplicas number of replicas that a data group should have; 0 for the metadata group
+ * @param desiredReplicas number of voters that a data group should have; 0 for the metadata group
  * @param activeFeatureVersion the feature version that the replica has activated
  * @param supportedFeatureVersion the highest feature version that the node supports
  * @param lastBackupMs when the cluster's last backup succeeded, in milliseconds since the epoch, or 0
+ * @param layout how the cluster divides its data, as far as this node knows
+ * @param capacity the size of the replica, or for the metadata group of all replicas on the node
  * @param problems in the status of the metadata group, what the node observes about the progress and storage of all its
  *     groups; otherwise empty
  */
@@ -51,6 +55,8 @@ public record NodeStatus(
         int activeFeatureVersion,
         int supportedFeatureVersion,
         long lastBackupMs,
+        Layout layout,
+        Capacity capacity,
         List<Problem> problems) {
     /** Returns whether the node considers itself the group's leader. */
     public boolean isLeader() {

@@ -66,7 +66,7 @@ public record ReplicaPlacement(List<Node> nodes, List<Replica> metadata, List<Gr
 
         /** Returns whether the group's actual membership matches its desired membership. */
         public boolean isSettled() {
-            return configurationIndex >= 0 && areVoters(replicas);
+            return configurationIndex >= 0 && areSettled(replicas);
         }
 
         /**
@@ -113,10 +113,11 @@ public record ReplicaPlacement(List<Node> nodes, List<Replica> metadata, List<Gr
      * is planned. Until then, do not rely on a newly added node for fault tolerance.
      */
     public boolean isSettled() {
-        return areVoters(metadata) && groups.stream().allMatch(Group::isSettled);
+        return areSettled(metadata) && groups.stream().allMatch(Group::isSettled);
     }
 
-    private static boolean areVoters(List<Replica> replicas) {
-        return replicas.stream().allMatch(replica -> replica.role() == ReplicaRole.VOTER);
+    private static boolean areSettled(List<Replica> replicas) {
+        return replicas.stream()
+                .allMatch(replica -> replica.role() == ReplicaRole.VOTER || replica.role() == ReplicaRole.NON_VOTER);
     }
 }

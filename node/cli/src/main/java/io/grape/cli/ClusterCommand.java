@@ -22,15 +22,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code grape cluster}: sets up a cluster, or manages a local multi-process one for development and evaluation. */
+/** {@code grape cluster}: sets up or partitions a cluster, or manages a local multi-process one for development and evaluation. */
 @Command(
         name = "cluster",
         mixinStandardHelpOptions = true,
-        description = "Sets up a secure cluster, or manages a local development cluster.",
-        subcommands = ClusterInitCommand.class,
+        description = "Sets up a secure cluster, partitions one, or manages a local development cluster.",
+        subcommands = {ClusterInitCommand.class, LayoutCommand.Partition.class, LayoutCommand.Unpartition.class},
         footerHeading = "%nExamples:%n",
         footer = {
             "  grape cluster init cluster --hosts db1,db2,db3",
+            "  grape cluster partition --dry-run",
             "  grape cluster start --nodes 3",
             "  grape cluster status",
             "  grape cluster stop",
@@ -57,7 +58,8 @@ final class ClusterCommand extends BaseCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing subcommand: init, start, stop or status");
+        throw new ParameterException(
+                spec.commandLine(), "Missing subcommand: init, partition, unpartition, start, stop or status");
     }
 
     @Command(
@@ -100,6 +102,9 @@ final class ClusterCommand extends BaseCommand implements Runnable {
                 ClusterSpec.sharingMachine(nodes, directory, GrapeCli.class.getName(), syncPolicy, List.of());
         try (LocalCluster cluster = LocalCluster.create(clusterSpec, true)) {
             cluster.configure("journal: { back-end: " + backEnd.configName() + " }\n");
+            if (existing.isEmpty()) {
+                cluster.setClusterKey("initial-groups", 1);
+            }
             cluster.enableWarmUp();
             cluster.startAll();
             awaitLeader(cluster);

@@ -329,6 +329,7 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
                 node:
                   id: %s
                 cluster:
+                  initial-groups: 1
                   members:
                 %s
                 data:

@@ -97,11 +97,15 @@ record ClusterReport(ClusterStatus cluster) {
                 + String.format(Locale.ROOT, "%,d", cluster.points()) + " points, max lag " + maxLag()
                 + " entries, feature version " + cluster.featureVersion()));
         cluster.reasons().forEach(reason -> out.println("  - " + reason));
+        cluster.advice().forEach(advice -> out.println("  Advice: " + advice));
         out.println();
         out.printf(
                 GROUP_ROW_FORMAT, "group", "leader", "term", "shards", "points", "commit", "lag", "health", "replicas");
         for (Group group : groups()) {
             print(out, ansi, group);
+        }
+        if (groups().stream().anyMatch(group -> !group.voters().equals(group.members()))) {
+            out.println("Replicas in parentheses serve reads, but do not vote.");
         }
         out.println();
         out.println(cluster.atomicity().replace(". ", "." + System.lineSeparator()));
@@ -147,8 +151,8 @@ record ClusterReport(ClusterStatus cluster) {
     private void print(PrintWriter out, Ansi ansi, Group group) {
         String health = cluster.assessment().ofGroup(group.groupId()).label();
         String replicas = group.members().stream()
-                .map(member ->
-                        member + (group.replicas().stream().anyMatch(status -> status.nodeId() == member) ? "" : "?"))
+                .map(member -> (group.voters().contains(member) ? member.toString() : "(" + member + ")")
+                        + (group.replica(member) == null ? "?" : ""))
                 .collect(Collectors.joining(" "));
         String line = String.format(
                 Locale.ROOT,
@@ -185,6 +189,10 @@ record ClusterReport(ClusterStatus cluster) {
         json.writeArrayPropertyStart("reasons");
         cluster.reasons().forEach(json::writeString);
         json.writeEndArray();
+        json.writeArrayPropertyStart("advice");
+        cluster.advice().forEach(json::writeString);
+        json.writeEndArray();
+        json.writeStringProperty("layout", cluster.layout().name().toLowerCase(Locale.ROOT));
         json.writeNumberProperty("leader", leaderNodeId());
         json.writeNumberProperty("shards", cluster.shards());
         json.writeNumberProperty("points", cluster.points());
@@ -229,6 +237,7 @@ record ClusterReport(ClusterStatus cluster) {
         for (NodeStatus replica : group.replicas()) {
             json.writeStartObject();
             json.writeNumberProperty("node", replica.nodeId());
+            json.writeBooleanProperty("voter", group.voters().contains(replica.nodeId()));
             json.writeBooleanProperty("participating", replica.isParticipating());
             if (replica.isQuarantined()) {
                 json.writeStringProperty("corruption", replica.corruption());

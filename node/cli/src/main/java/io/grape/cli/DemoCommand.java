@@ -31,6 +31,9 @@ final class DemoCommand extends BaseCommand implements Callable<Integer> {
     @Option(names = "--no-prompt", description = "Skip the interactive search prompt")
     private boolean noPrompt;
 
+    @Option(names = "--partition", description = "Also add a node, and partition the cluster under write load")
+    private boolean partitions;
+
     @Option(names = "--keep", description = "Leave the cluster running and print how to connect to it")
     private boolean keep;
 
@@ -66,6 +69,7 @@ final class DemoCommand extends BaseCommand implements Callable<Integer> {
                 syncPolicy,
                 GrapeCli.class.getName(),
                 keep,
+                partitions,
                 promptInput);
         boolean passed = new Demo(settings, out()).run();
         return passed ? ExitCode.OK : ExitCode.CHECK_FAILED;

@@ -30,7 +30,7 @@ final class NodeCommand extends BaseCommand implements Runnable {
             description = {
                 "Adds a node under a given id. Not needed with 'grape serve --join'.",
                 "In the new node's cluster.members, list the initial members and the node itself with 'joining: true'. "
-                        + "Once it has caught up, it is assigned replicas and a new Raft group."
+                        + "Once it has caught up, it is assigned replicas."
             })
     int add(
             @Mixin ClientOptions options,

@@ -69,7 +69,9 @@ final class RemoveNodeCommand extends ReplicaPlacementCommand {
         return placement.isSettled()
                 && placement.groups().stream()
                         .allMatch(group -> group.shards() == 0
-                                || group.replicas().size() == placement.nodes().size())
+                                || placement.nodes().stream()
+                                        .allMatch(node ->
+                                                ReplicaProgress.isVoter(placement, group.groupId(), node.nodeId())))
                 && client.admin().status().nodes().stream()
                         .allMatch(node -> node.nodeId() == nodeId || node.status() != null);
     }

@@ -4,6 +4,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.admin.ReplicaPlacement;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import picocli.CommandLine.Mixin;
@@ -46,8 +47,15 @@ abstract class ReplicaPlacementCommand extends BaseCommand implements Callable<I
      */
     final boolean awaitWithProgress(
             GrapeClient client, Predicate<ReplicaPlacement> done, ToIntFunction<ReplicaPlacement> remainingWork) {
-        return waitSeconds() > 0
-                && ReplicaProgress.awaitWithProgress(out(), client, waitSeconds(), done, remainingWork);
+        return awaitWithProgress(() -> {
+            ReplicaPlacement placement = client.admin().placement();
+            return done.test(placement) ? 0 : Math.max(1, remainingWork.applyAsInt(placement));
+        });
+    }
+
+    /** Prints a progress bar until no work remains. Returns false on timeout, or if waiting is disabled. */
+    final boolean awaitWithProgress(IntSupplier remainingWork) {
+        return waitSeconds() > 0 && ReplicaProgress.awaitWithProgress(out(), waitSeconds(), remainingWork);
     }
 
     /** Waits until a node has no replicas and its home group no shards. Returns false on timeout. */

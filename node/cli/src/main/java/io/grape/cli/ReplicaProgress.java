@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
 /** Prints replica placement and tracks the progress of replica moves. */
 final class ReplicaProgress {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final int MAX_PROGRESS_LINES = 20;
 
     private ReplicaProgress() {}
 
@@ -63,6 +63,7 @@ final class ReplicaProgress {
         return switch (replica.role()) {
             case VOTER -> Integer.toString(replica.nodeId());
             case LEARNER -> replica.nodeId() + " (learner)";
+            case NON_VOTER -> replica.nodeId() + " (non-voter)";
             case LEAVING -> replica.nodeId() + " (leaving)";
             default -> replica.nodeId() + " (pending)";
         };
@@ -96,26 +97,19 @@ final class ReplicaProgress {
     }
 
     /**
-     * Polls the placement and prints a progress bar until the operation completes or times out.
+     * Prints a progress bar until the operation completes or times out.
      *
-     * @param done tests whether the operation is complete
-     * @param remainingWork computes the remaining units of work
+     * @param remainingWork polls the remaining units of work, which are 0 once the operation is complete
      * @return false on timeout
      */
-    static boolean awaitWithProgress(
-            PrintWriter out,
-            GrapeClient client,
-            long seconds,
-            Predicate<ReplicaPlacement> done,
-            ToIntFunction<ReplicaPlacement> remainingWork) {
+    static boolean awaitWithProgress(PrintWriter out, long seconds, IntSupplier remainingWork) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         int total = 1;
         int lastPrinted = -1;
         while (true) {
-            ReplicaPlacement placement = client.admin().placement();
-            int remaining = remainingWork.applyAsInt(placement);
+            int remaining = remainingWork.getAsInt();
             total = Math.max(total, remaining);
-            if (remaining != lastPrinted) {
+            if (remaining == 0 || Math.abs(remaining - lastPrinted) > total / MAX_PROGRESS_LINES) {
                 out.printf(
                         Locale.ROOT,
                         "%s %d of %d moved%n",
@@ -125,7 +119,7 @@ final class ReplicaProgress {
                 out.flush();
                 lastPrinted = remaining;
             }
-            if (done.test(placement)) {
+            if (remaining == 0) {
                 return true;
             }
             if (System.nanoTime() - deadlineNs >= 0) {

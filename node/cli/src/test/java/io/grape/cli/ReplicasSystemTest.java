@@ -56,7 +56,7 @@ class ReplicasSystemTest {
     private final List<MemberConfig> members = new ArrayList<>();
     private final Map<Integer, GrapeNode> running = new TreeMap<>();
     private GroupSettings groups = new GroupSettings(
-            1024, GroupSettings.ONE_PER_NODE, 1, new PlacementSettings(PlacementSettings.EVERY_NODE, 0, "", 1));
+            1024, GroupSettings.ONE_PER_NODE, 1, new PlacementSettings(PlacementSettings.EVERY_NODE, 0, "", 1, false));
 
     @AfterEach
     void closeAll() {
@@ -205,7 +205,7 @@ class ReplicasSystemTest {
 
     @Test
     void movesReplicaManuallyAndReplacesFailedNode() throws InterruptedException {
-        groups = new GroupSettings(16, 2, new PlacementSettings(3, 0, "", 1));
+        groups = new GroupSettings(16, 2, new PlacementSettings(3, 0, "", 1, false));
         for (int node = 0; node < 5; node++) {
             members.add(new MemberConfig(node, "localhost:" + TestPorts.free(), node > 2));
         }
@@ -250,7 +250,7 @@ class ReplicasSystemTest {
 
     @Test
     void removedReplicaIsDeletedAndCanBeAddedBackAfterRestart() throws IOException {
-        groups = new GroupSettings(16, 2, new PlacementSettings(3, 0, "", 1));
+        groups = new GroupSettings(16, 2, new PlacementSettings(3, 0, "", 1, false));
         for (int node = 0; node < 4; node++) {
             members.add(new MemberConfig(node, "localhost:" + TestPorts.free(), node > 2));
         }

@@ -57,7 +57,7 @@ class RetiringGroupsSystemTest {
 
     private final List<MemberConfig> members = new ArrayList<>();
     private final Map<Integer, GrapeNode> running = new TreeMap<>();
-    private PlacementSettings placement = new PlacementSettings(PlacementSettings.EVERY_NODE, 0, "", 1);
+    private PlacementSettings placement = new PlacementSettings(PlacementSettings.EVERY_NODE, 0, "", 1, false);
 
     @AfterEach
     void closeAll() {
@@ -178,7 +178,7 @@ class RetiringGroupsSystemTest {
      */
     @Test
     void shardsMigrateBetweenDisjointGroupsUnderWriteLoad() throws InterruptedException {
-        placement = new PlacementSettings(1, 0, "", 1);
+        placement = new PlacementSettings(1, 0, "", 1, false);
         for (int node = 0; node < 2; node++) {
             members.add(new MemberConfig(node, "localhost:" + TestPorts.free(), node > 0));
         }

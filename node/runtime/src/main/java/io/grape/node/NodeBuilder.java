@@ -46,6 +46,7 @@ import io.grape.server.security.Authenticator;
 import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
 import io.grape.server.session.SessionRegistry;
+import io.grape.shards.health.Capacity;
 import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.table.NodeSpec;
@@ -158,8 +159,8 @@ final class NodeBuilder {
         Assembled assembled = assemble(opened);
         NodeAssembly node = assembled.node();
         int turns = Math.min(config.queryWorkers(), Runtime.getRuntime().availableProcessors());
-        var workers =
-                register(new LocalWorkers(node.queries(), node.newQueryContext(List::of), turns, this::onReadFailure));
+        var workers = register(new LocalWorkers(
+                node.queries(), node.newQueryContext(List::of, _ -> Capacity.UNKNOWN), turns, this::onReadFailure));
         startThreads(opened, assembled, workers);
         isStarted = true;
         Executor ingress = task -> {
@@ -252,7 +253,10 @@ final class NodeBuilder {
         HealthMonitor health = healthMonitor(opened, assembled, addPipelines(storage.replicas(), assembled));
         threads.startApply();
         startQueryWorkers(
-                node, threads, () -> node.newQueryContext(health::observations).withHelpers(helpers));
+                node,
+                threads,
+                () -> node.newQueryContext(health::observations, health::capacity)
+                        .withHelpers(helpers));
         Agent counters = telemetry.createCounters(journals.all(), storage.sessions(), opened.transport(), clock);
         List<Agent> beforeConsensus = new ArrayList<>(List.of(agents.ingress(), assembled.link(), agents.endpoints()));
         beforeConsensus.addAll(agents.onIngressThread());

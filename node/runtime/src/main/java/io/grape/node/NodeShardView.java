@@ -73,7 +73,8 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
         return group == null
                 ? List.of()
                 : group.learners().stream()
-                        .filter(group.desiredVoters()::contains)
+                        .filter(node ->
+                                group.isAssignedTo(node) && !group.nonVoters().contains(node))
                         .toList();
     }
 

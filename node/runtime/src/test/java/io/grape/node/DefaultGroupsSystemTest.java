@@ -59,7 +59,7 @@ class DefaultGroupsSystemTest {
             }
             nodes.stop(1);
             nodes.stop(2);
-            nodes.setGroups(new GroupSettings(8, GroupSettings.AUTOMATIC, new PlacementSettings(1, 0, "", 1)));
+            nodes.setGroups(new GroupSettings(8, GroupSettings.AUTOMATIC, new PlacementSettings(1, 0, "", 1, true)));
             nodes.startAll();
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
                 Wait.until(

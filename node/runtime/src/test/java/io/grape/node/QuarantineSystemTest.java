@@ -280,7 +280,7 @@ class QuarantineSystemTest {
                 directory,
                 new CheckpointSettings(1_000, 1, 0, 256),
                 count,
-                new GroupSettings(2, groups, new PlacementSettings(count, 0, "", 1)),
+                new GroupSettings(2, groups, new PlacementSettings(count, 0, "", 1, false)),
                 operation);
         nodes.startAll();
         return nodes;

@@ -202,7 +202,7 @@ class ReplicaLifecycleSystemTest {
     }
 
     private static GroupSettings groups(int replicas) {
-        return new GroupSettings(2, 1, new PlacementSettings(replicas, 0, "", 1));
+        return new GroupSettings(2, 1, new PlacementSettings(replicas, 0, "", 1, false));
     }
 
     private static CollectionInfo load(GrapeClient client) {

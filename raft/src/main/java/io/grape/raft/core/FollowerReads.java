@@ -5,7 +5,7 @@ import io.grape.platform.HotPath;
 import io.grape.raft.core.read.ReadQueue;
 
 /**
- * Obtains read indexes from the leader, so that a follower can serve linearizable reads (Raft thesis, section 6.4).
+ * Obtains read indexes from the leader, so that a follower or learner can serve linearizable reads (Raft thesis, section 6.4).
  *
  * <p>The reads of one batch share a request. A response applies only to reads that arrived before its request was first
  * sent, so delays and duplicates are harmless. Request ids increase across terms, from a 64-bit origin that depends on
@@ -47,7 +47,7 @@ final class FollowerReads {
                 && state.leaderNodeId != RaftGroup.NO_NODE
                 && !state.hasResigned
                 && state.incarnations.mayParticipate()
-                && state.membership().isVoter(state.config.nodeId());
+                && state.membership().isMember(state.config.nodeId());
     }
 
     /** Requests an index for the new reads, or repeats the latest request if its response is overdue. */

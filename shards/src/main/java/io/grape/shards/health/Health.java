@@ -24,15 +24,19 @@ public final class Health {
     /** Holds only the groups that have a problem. */
     private final Map<Integer, Findings> byGroup = new TreeMap<>();
 
+    private final List<Problem> advice;
+
     /**
      * A Raft group, as the observer knows it.
      *
      * @param groupId group id
      * @param members the nodes that host a replica
-     * @param desiredReplicas number of replicas that the placement assigns, or 0 if unknown
+     * @param voters the members that count towards a quorum
+     * @param desiredReplicas number of voters that the placement assigns, or 0 if unknown
      * @param leaderNodeId the leader, {@link #NO_LEADER} or {@link #UNKNOWN_LEADER}
      */
-    public record Group(int groupId, List<Integer> members, int desiredReplicas, int leaderNodeId) {
+    public record Group(
+            int groupId, List<Integer> members, List<Integer> voters, int desiredReplicas, int leaderNodeId) {
         /** The observer found that the group has no leader. */
         public static final int NO_LEADER = -1;
 
@@ -52,7 +56,7 @@ public final class Health {
             }
             boolean fails = with(Effect.FAILS_GROUP).findAny().isPresent()
                     || with(Effect.CANNOT_LEAD).anyMatch(group::affectsLeader)
-                    || membersWithout(Effect.CANNOT_LEAD) == 0;
+                    || votersWithout(Effect.CANNOT_LEAD) == 0;
             return fails ? ClusterHealth.RED : ClusterHealth.YELLOW;
         }
 
@@ -60,8 +64,8 @@ public final class Health {
             return problems.stream().filter(problem -> problem.kind().has(effect));
         }
 
-        long membersWithout(Effect effect) {
-            return group.members().stream()
+        long votersWithout(Effect effect) {
+            return group.voters().stream()
                     .filter(nodeId -> with(effect).noneMatch(problem -> problem.nodeId() == nodeId))
                     .count();
         }
@@ -73,8 +77,12 @@ public final class Health {
 
     /** Assesses the groups. A problem of a node that is not a member of the group is ignored. */
     public Health(List<Group> groups, List<Problem> observed) {
-        Map<Integer, List<Problem>> observedByGroup =
-                observed.stream().collect(Collectors.groupingBy(Problem::groupId));
+        advice = observed.stream()
+                .filter(problem -> problem.kind().has(Effect.ADVICE))
+                .toList();
+        Map<Integer, List<Problem>> observedByGroup = observed.stream()
+                .filter(problem -> !advice.contains(problem))
+                .collect(Collectors.groupingBy(Problem::groupId));
         for (Group group : groups) {
             List<Problem> problems = Stream.of(Problem.ALL, group.groupId())
                     .flatMap(groupId -> observedByGroup.getOrDefault(groupId, List.of()).stream())
@@ -90,11 +98,11 @@ public final class Health {
 
     private static void addMembershipProblems(Group group, List<Problem> problems) {
         int groupId = group.groupId();
-        int size = group.members().size();
+        int size = group.voters().size();
         int quorum = size / 2 + 1;
         long voters = group.leaderNodeId() == Group.NO_LEADER
                 ? 0
-                : new Findings(group, problems).membersWithout(Effect.NO_ACKNOWLEDGEMENTS);
+                : new Findings(group, problems).votersWithout(Effect.NO_ACKNOWLEDGEMENTS);
         if (voters < quorum) {
             String message = "group " + groupId + " has no quorum: " + voters + " of " + size
                     + " replicas follow a leader, but " + quorum + " must";
@@ -155,6 +163,11 @@ public final class Health {
                 .map(Problem::message)
                 .distinct()
                 .toList();
+    }
+
+    /** Returns what an operator should do before it becomes a problem. It does not affect the {@link #status}. */
+    public List<String> advice() {
+        return advice.stream().map(Problem::message).distinct().toList();
     }
 
     private boolean has(int groupId, Kind... kinds) {

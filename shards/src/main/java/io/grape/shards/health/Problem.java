@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * An observation that keeps the {@link Health} from being green. Immutable.
+ * An observation that keeps the {@link Health} from being green, or soon may. Immutable.
  *
  * @param kind what was observed
  * @param nodeId the affected node, which need not be the observer, or {@link #ALL}
@@ -30,7 +30,9 @@ public record Problem(Kind kind, int nodeId, int groupId, int collectionId, bool
         /** Requests fail or may get wrong answers, whichever replica leads. */
         FAILS_GROUP,
         /** The node should receive no requests. */
-        NOT_READY
+        NOT_READY,
+        /** Nothing is wrong yet, so the group stays green; see {@link Health#advice}. */
+        ADVICE
     }
 
     /** The kinds of problem. Their names are part of the wire protocol, and in lower case are metric labels. */
@@ -88,6 +90,8 @@ public record Problem(Kind kind, int nodeId, int groupId, int collectionId, bool
         JDKS_DIFFER,
         /** A replica has skipped a committed write that it could not decode or apply. */
         ENTRY_SKIPPED,
+        /** The cluster keeps full copies, and is outgrowing them. */
+        PARTITIONING_ADVISED(Effect.ADVICE),
         /** A later release reported a kind that this one does not know. */
         UNKNOWN;
 

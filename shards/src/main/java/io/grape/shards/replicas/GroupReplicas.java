@@ -3,6 +3,7 @@ package io.grape.shards.replicas;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * The desired and last reported membership of a data group, as stored by the metadata group.
@@ -19,6 +20,8 @@ import java.util.TreeSet;
  * @param learners last reported learners
  * @param formerTargets nodes from superseded assignments, retained until membership converges. The leader may already
  *     be adding them, so they must not be removed from the cluster.
+ * @param desiredNonVoters nodes that should hold a copy as permanent learners; none is a desired voter
+ * @param nonVoters last reported learners that have caught up as non-voters, and therefore serve reads
  */
 public record GroupReplicas(
         int groupId,
@@ -29,7 +32,9 @@ public record GroupReplicas(
         long configurationIndex,
         List<Integer> voters,
         List<Integer> learners,
-        List<Integer> formerTargets) {
+        List<Integer> formerTargets,
+        List<Integer> desiredNonVoters,
+        List<Integer> nonVoters) {
     /** Configuration index of a group whose leader has not yet reported its membership. */
     public static final long NEVER_REPORTED = -1;
 
@@ -38,6 +43,33 @@ public record GroupReplicas(
         voters = voters.stream().sorted().toList();
         learners = learners.stream().sorted().toList();
         formerTargets = formerTargets.stream().sorted().toList();
+        desiredNonVoters = desiredNonVoters.stream().sorted().toList();
+        nonVoters = nonVoters.stream().sorted().toList();
+    }
+
+    /** Creates an entry without non-voters. */
+    public GroupReplicas(
+            int groupId,
+            int homeNodeId,
+            GroupPhase phase,
+            boolean isPinned,
+            List<Integer> desiredVoters,
+            long configurationIndex,
+            List<Integer> voters,
+            List<Integer> learners,
+            List<Integer> formerTargets) {
+        this(
+                groupId,
+                homeNodeId,
+                phase,
+                isPinned,
+                desiredVoters,
+                configurationIndex,
+                voters,
+                learners,
+                formerTargets,
+                List.of(),
+                List.of());
     }
 
     /** Creates an entry with no reported membership. */
@@ -51,68 +83,107 @@ public record GroupReplicas(
         return configurationIndex != NEVER_REPORTED;
     }
 
-    /** Returns whether the reported voters equal the desired voters and there are no learners. */
+    /** Returns whether the reported voters and non-voters are the desired ones, and there are no other learners. */
     public boolean isConverged() {
-        return isReported() && desiredVoters.equals(voters) && learners.isEmpty();
+        return isReported()
+                && desiredVoters.equals(voters)
+                && desiredNonVoters.equals(nonVoters)
+                && learners.equals(nonVoters);
+    }
+
+    /** Returns whether the node should hold a replica, with or without a vote. */
+    public boolean isAssignedTo(int nodeId) {
+        return desiredVoters.contains(nodeId) || desiredNonVoters.contains(nodeId);
     }
 
     /** Returns whether the node holds a replica or may be about to receive one. */
     public boolean references(int nodeId) {
-        return desiredVoters.contains(nodeId)
+        return isAssignedTo(nodeId)
                 || voters.contains(nodeId)
                 || learners.contains(nodeId)
                 || formerTargets.contains(nodeId);
     }
 
     GroupReplicas withPhase(GroupPhase next) {
+        return withHome(homeNodeId, next);
+    }
+
+    GroupReplicas withHome(int nodeId, GroupPhase next) {
         return new GroupReplicas(
                 groupId,
-                homeNodeId,
+                nodeId,
                 next,
                 isPinned,
                 desiredVoters,
                 configurationIndex,
                 voters,
                 learners,
-                formerTargets);
-    }
-
-    GroupReplicas withHome(int nodeId) {
-        return new GroupReplicas(
-                groupId, nodeId, phase, isPinned, desiredVoters, configurationIndex, voters, learners, formerTargets);
+                formerTargets,
+                desiredNonVoters,
+                nonVoters);
     }
 
     GroupReplicas withDesiredVoters(List<Integer> nodes, boolean pinned) {
+        return withDesired(nodes, desiredNonVoters, pinned);
+    }
+
+    GroupReplicas withDesiredNonVoters(List<Integer> nodes) {
+        return withDesired(desiredVoters, nodes, isPinned);
+    }
+
+    private GroupReplicas withDesired(List<Integer> nextVoters, List<Integer> copies, boolean pinned) {
+        List<Integer> nextNonVoters =
+                copies.stream().filter(node -> !nextVoters.contains(node)).toList();
         Set<Integer> superseded = new TreeSet<>(formerTargets);
         superseded.addAll(desiredVoters);
-        nodes.forEach(superseded::remove);
+        superseded.addAll(desiredNonVoters);
+        nextVoters.forEach(superseded::remove);
+        nextNonVoters.forEach(superseded::remove);
         return new GroupReplicas(
                 groupId,
                 homeNodeId,
                 phase,
                 pinned,
-                nodes,
+                nextVoters,
                 configurationIndex,
                 voters,
                 learners,
-                List.copyOf(superseded));
+                List.copyOf(superseded),
+                nextNonVoters,
+                nonVoters);
     }
 
-    GroupReplicas withReportedMembers(long index, List<Integer> newVoters, List<Integer> newLearners) {
-        GroupReplicas next = new GroupReplicas(
-                groupId, homeNodeId, phase, isPinned, desiredVoters, index, newVoters, newLearners, List.of());
-        return next.isConverged()
-                ? next
-                : new GroupReplicas(
-                        groupId,
-                        homeNodeId,
-                        phase,
-                        isPinned,
-                        desiredVoters,
-                        index,
-                        newVoters,
-                        newLearners,
-                        formerTargets);
+    GroupReplicas withNonVoters(List<Integer> desired, List<Integer> reported) {
+        return new GroupReplicas(
+                groupId,
+                homeNodeId,
+                phase,
+                isPinned,
+                desiredVoters,
+                configurationIndex,
+                voters,
+                learners,
+                formerTargets,
+                desired,
+                reported);
+    }
+
+    GroupReplicas withReportedMembers(
+            long index, List<Integer> newVoters, List<Integer> newLearners, List<Integer> newNonVoters) {
+        Function<List<Integer>, GroupReplicas> withFormerTargets = former -> new GroupReplicas(
+                groupId,
+                homeNodeId,
+                phase,
+                isPinned,
+                desiredVoters,
+                index,
+                newVoters,
+                newLearners,
+                former,
+                desiredNonVoters,
+                newNonVoters);
+        GroupReplicas released = withFormerTargets.apply(List.of());
+        return released.isConverged() ? released : withFormerTargets.apply(formerTargets);
     }
 
     /** Returns a copy in the {@code LOST} phase, with no actual or desired members. */
@@ -120,19 +191,5 @@ public record GroupReplicas(
         long index = Math.max(configurationIndex, 0);
         return new GroupReplicas(
                 groupId, homeNodeId, GroupPhase.LOST, false, List.of(), index, List.of(), List.of(), List.of());
-    }
-
-    GroupReplicas reusedFor(int node, List<Integer> nodes) {
-        GroupReplicas next = withDesiredVoters(nodes, false);
-        return new GroupReplicas(
-                groupId,
-                node,
-                GroupPhase.FORMING,
-                false,
-                nodes,
-                configurationIndex,
-                voters,
-                learners,
-                next.formerTargets());
     }
 }

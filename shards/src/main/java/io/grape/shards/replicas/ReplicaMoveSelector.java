@@ -14,16 +14,18 @@ public final class ReplicaMoveSelector {
     private ReplicaMoveSelector() {}
 
     /**
-     * Returns the next move, or null if the membership has converged.
+     * Returns the next move, or null if the voters have converged and no learner is left over.
      *
      * @param desiredVoters nodes that should be voters
+     * @param desiredNonVoters nodes that may remain learners
      * @param members membership reported by the group's leader
      */
-    public static @Nullable ReplicaMove next(int groupId, List<Integer> desiredVoters, GroupMembers members) {
+    public static @Nullable ReplicaMove next(
+            int groupId, List<Integer> desiredVoters, List<Integer> desiredNonVoters, GroupMembers members) {
         int to = firstNotIn(desiredVoters, members.voters());
         int from = firstNotIn(members.voters(), desiredVoters);
         if (to == ReplicaMove.NO_NODE && from == ReplicaMove.NO_NODE) {
-            from = firstNotIn(members.learners(), desiredVoters);
+            from = firstNotIn(members.learners(), desiredNonVoters);
         }
         return to == from ? null : new ReplicaMove(groupId, from, to);
     }

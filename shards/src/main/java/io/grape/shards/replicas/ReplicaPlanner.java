@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -69,22 +68,24 @@ public record ReplicaPlanner(
     }
 
     /**
-     * A proposed change to a group's desired voters.
+     * A proposed change to a group's desired voters or non-voters.
      *
      * @param groupId group id
      * @param expectedIndex configuration index on which the proposal is based
-     * @param nodes new desired voters
+     * @param nodes the new nodes
      */
     public record Assignment(int groupId, long expectedIndex, List<Integer> nodes) {}
 
     /**
-     * Returns the nodes that may hold replicas. Excludes draining nodes, and unreachable nodes that vote in no group.
+     * Returns the nodes that may hold replicas. Excludes draining nodes, and unreachable nodes that serve no group.
      */
     public List<Integer> eligibleNodes() {
         List<Integer> retained = new ArrayList<>(nodes);
         drains.forEach(drain -> retained.remove(Integer.valueOf(drain.nodeId())));
-        retained.removeIf(
-                node -> unreachable.contains(node) && groups.stream().noneMatch(group -> isVoter(group, node)));
+        retained.removeIf(node -> unreachable.contains(node)
+                && groups.stream()
+                        .noneMatch(group ->
+                                isVoter(group, node) || group.nonVoters().contains(node)));
         return retained;
     }
 
@@ -129,14 +130,45 @@ public record ReplicaPlanner(
         return assignments;
     }
 
-    /** Returns the groups as they will be once the {@link #nextAssignments} are committed. */
-    public List<GroupReplicas> plannedGroups() {
-        Map<Integer, List<Integer>> planned = new HashMap<>();
-        nextAssignments().forEach(assignment -> planned.put(assignment.groupId(), assignment.nodes()));
-        return groups.stream()
-                .map(group -> group.withDesiredVoters(
-                        planned.getOrDefault(group.groupId(), group.desiredVoters()), group.isPinned()))
+    /**
+     * Returns the changes of non-voters to propose now. With {@link Layout#FULL_COPIES}, every eligible node that is not a
+     * voter gets a copy of the only group. While several groups are being merged, and in other layouts, none does.
+     */
+    public List<Assignment> nextNonVoters(Layout layout) {
+        boolean wantsCopies = layout == Layout.FULL_COPIES
+                && groups.stream().filter(group -> group.phase().isInTable()).count() == 1;
+        List<Assignment> assignments = new ArrayList<>();
+        for (GroupReplicas group : groups) {
+            List<Integer> target = wantsCopies && group.phase().isInTable() ? nonVoterTargets(group) : List.of();
+            if (group.isReported() && !target.equals(group.desiredNonVoters())) {
+                assignments.add(new Assignment(group.groupId(), group.configurationIndex(), target));
+            }
+        }
+        return assignments;
+    }
+
+    /** Nodes that have a copy come first, so that no data moves if there are more nodes than copies. */
+    private List<Integer> nonVoterTargets(GroupReplicas group) {
+        return eligibleNodes().stream()
+                .filter(node -> !group.desiredVoters().contains(node))
+                .sorted(Comparator.comparing(node -> !group.references(node)))
+                .limit(ReplicaTable.MAX_VOTERS - group.desiredVoters().size())
+                .sorted()
                 .toList();
+    }
+
+    /** Returns the groups as they will be once the {@link #nextAssignments} and {@link #nextNonVoters} are committed. */
+    public List<GroupReplicas> plannedGroups(Layout layout) {
+        Map<Integer, GroupReplicas> planned = new TreeMap<>();
+        groups.forEach(group -> planned.put(group.groupId(), group));
+        for (Assignment voters : nextAssignments()) {
+            planned.computeIfPresent(
+                    voters.groupId(), (id, group) -> group.withDesiredVoters(voters.nodes(), group.isPinned()));
+        }
+        for (Assignment copies : nextNonVoters(layout)) {
+            planned.computeIfPresent(copies.groupId(), (id, group) -> group.withDesiredNonVoters(copies.nodes()));
+        }
+        return List.copyOf(planned.values());
     }
 
     /** Returns whether one group with the given replication factor would leave some of the nodes without data. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
@@ -21,14 +22,16 @@ import org.jspecify.annotations.Nullable;
  * read, and is ignored if the group's leader has since reported a different one.
  *
  * <pre>
- * Replicas v2, little-endian
+ * Replicas v3, little-endian
  * offset  size  field    meaning
- *      0     4  version  2
+ *      0     4  version  3; or 2, which 0.4 can read, if the layout is automatic and there are no non-voters
  *      4     4  groups   number of groups, which follow in ascending id order
  *      +     *  group    int groupId, int homeNodeId, int phase, int pinned, long configurationIndex, then
  *                        desiredVoters, voters, learners and formerTargets, each as int count and int node ids
  *      +     4  drains   number of drains, which follow in ascending node id order
  *      +    12  drain    int nodeId, int targetNodeId, int automatic
+ *      +     4  layout   since v3: ordinal of the Layout
+ *      +     *  copies   since v3: per group, desiredNonVoters and nonVoters
  * </pre>
  *
  * <p>Confined to the apply thread.
@@ -37,11 +40,13 @@ public final class ReplicaTable {
     /** Maximum number of voters in a group. */
     public static final int MAX_VOTERS = 9;
 
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
+    private static final int VERSION_WITHOUT_LAYOUT = 2;
     private static final int METADATA_GROUP_ID = 0;
 
     private final TreeMap<Integer, GroupReplicas> groups = new TreeMap<>();
     private final TreeMap<Integer, Drain> drains = new TreeMap<>();
+    private Layout layout = Layout.AUTOMATIC;
 
     /** Creates a table of the shard table's data groups, with home nodes assigned round-robin. */
     public ReplicaTable(ShardTable initialTable) {
@@ -73,6 +78,27 @@ public final class ReplicaTable {
         return List.copyOf(drains.values());
     }
 
+    /** Returns how the cluster divides its data. */
+    public Layout layout() {
+        return layout;
+    }
+
+    /** Records the layout that the planners work towards, and returns whether it has changed. */
+    public boolean setLayout(Layout next) {
+        boolean isChange = layout != next;
+        layout = next;
+        return isChange;
+    }
+
+    /** Like {@link #assign}, but sets the nodes that should hold a copy without a vote. Desired voters are ignored. */
+    public boolean assignNonVoters(int groupId, long expectedIndex, List<Integer> nodes) {
+        GroupReplicas group = getUnlessLost(groupId);
+        return group != null
+                && group.configurationIndex() == expectedIndex
+                && (nodes.isEmpty() || isValidVoterSet(nodes))
+                && replace(group, group.withDesiredNonVoters(nodes));
+    }
+
     /**
      * Sets a group's desired voters.
      *
@@ -102,15 +128,26 @@ public final class ReplicaTable {
      * Records the membership reported by a group's leader. A forming group starts serving once its membership
      * converges.
      *
-     * @param index configuration index; the report is ignored unless it exceeds the recorded one
+     * @param index configuration index; the report is ignored unless it exceeds the recorded one, or equals it and adds
+     *     a non-voter
+     * @param nonVoters the learners that have caught up as non-voters
      * @return whether the table changed
      */
-    public boolean reportMembers(int groupId, long index, List<Integer> voters, List<Integer> learners) {
+    public boolean reportMembers(
+            int groupId, long index, List<Integer> voters, List<Integer> learners, List<Integer> nonVoters) {
         GroupReplicas group = getUnlessLost(groupId);
-        if (group == null || index <= group.configurationIndex() || !isValidVoterSet(voters)) {
+        if (group == null || index < group.configurationIndex() || !isValidVoterSet(voters)) {
             return false;
         }
-        return replace(group, activateIfConverged(group.withReportedMembers(index, voters, learners)));
+        Set<Integer> caughtUp = new HashSet<>(nonVoters);
+        if (index == group.configurationIndex()) {
+            if (group.nonVoters().containsAll(caughtUp)) {
+                return false;
+            }
+            caughtUp.addAll(group.nonVoters());
+        }
+        return replace(
+                group, activateIfConverged(group.withReportedMembers(index, voters, learners, List.copyOf(caughtUp))));
     }
 
     private static GroupReplicas activateIfConverged(GroupReplicas group) {
@@ -152,7 +189,10 @@ public final class ReplicaTable {
         GroupReplicas parked = groups.get(groupId);
         if (parked != null) {
             return parked.phase() == GroupPhase.PARKED
-                    && replace(parked, activateIfConverged(parked.reusedFor(home, nodes)));
+                    && replace(
+                            parked,
+                            activateIfConverged(
+                                    parked.withDesiredVoters(nodes, false).withHome(home, GroupPhase.FORMING)));
         }
         boolean isNextId =
                 groupId == (groups.isEmpty() ? METADATA_GROUP_ID : groups.lastKey()) + 1 && groupId <= Short.MAX_VALUE;
@@ -169,7 +209,7 @@ public final class ReplicaTable {
                 && group.phase() == GroupPhase.SERVING
                 && (servingGroups(group.homeNodeId()) > 1 || !hasOtherServingGroup(groupId))
                 && servingGroups(home) == 0
-                && replace(group, group.withHome(home));
+                && replace(group, group.withHome(home, GroupPhase.SERVING));
     }
 
     private long servingGroups(int home) {
@@ -225,7 +265,6 @@ public final class ReplicaTable {
      * is lost if the surviving node does not contain it. The survivor becomes the home of the other nodes' groups, which
      * would otherwise be retired.
      *
-     *
      * @param voters the voters of every restored group
      * @param checkpointIndexes checkpoint index of each restored group, by group id
      */
@@ -263,7 +302,11 @@ public final class ReplicaTable {
     /** Serializes the table deterministically. */
     public byte[] encode() {
         Encoder out = new Encoder();
-        out.putInt(VERSION).putInt(groups.size());
+        boolean hasLayout = layout != Layout.AUTOMATIC
+                || groups.values().stream()
+                        .anyMatch(group -> !group.desiredNonVoters().isEmpty()
+                                || !group.nonVoters().isEmpty());
+        out.putInt(hasLayout ? VERSION : VERSION_WITHOUT_LAYOUT).putInt(groups.size());
         for (GroupReplicas group : groups.values()) {
             out.putInt(group.groupId())
                     .putInt(group.homeNodeId())
@@ -278,6 +321,11 @@ public final class ReplicaTable {
         out.putInt(drains.size());
         for (Drain drain : drains.values()) {
             out.putInt(drain.nodeId()).putInt(drain.targetNodeId()).putInt(drain.isAutomatic() ? 1 : 0);
+        }
+        if (hasLayout) {
+            out.putInt(layout.ordinal());
+            groups.values()
+                    .forEach(group -> out.putNodes(group.desiredNonVoters()).putNodes(group.nonVoters()));
         }
         return out.toArray();
     }
@@ -298,7 +346,7 @@ public final class ReplicaTable {
 
     private void readFrom(ByteBuffer in) {
         int version = in.getInt();
-        if (version != VERSION) {
+        if (version != VERSION && version != VERSION_WITHOUT_LAYOUT) {
             throw new IllegalArgumentException(
                     "unsupported replica table format version " + version + ", expected " + VERSION);
         }
@@ -318,6 +366,12 @@ public final class ReplicaTable {
         for (int i = 0; i < drainCount; i++) {
             decodedDrains.add(new Drain(in.getInt(), in.getInt(), in.getInt() == 1));
         }
+        Layout decodedLayout = Layout.AUTOMATIC;
+        if (version == VERSION) {
+            decodedLayout = Layout.of(in.getInt());
+            decodedGroups.replaceAll(group -> group.withNonVoters(readNodes(in), readNodes(in)));
+        }
+        layout = decodedLayout;
         groups.clear();
         drains.clear();
         decodedGroups.forEach(this::put);

@@ -71,7 +71,26 @@ class HealthTest {
         assertThat(health(1, ProblemCodec.decode(new byte[5])).status()).isEqualTo(ClusterHealth.YELLOW);
     }
 
+    @ParameterizedTest
+    @CsvSource({"45,YELLOW", "345,YELLOW", "23,RED"})
+    void onlyVotersCountTowardsAQuorum(String unreachable, ClusterHealth expected) {
+        var group = new Health.Group(1, List.of(1, 2, 3, 4, 5), List.of(1, 2, 3), 3, 1);
+        List<Problem> problems = unreachable
+                .chars()
+                .mapToObj(digit -> Problem.ofReplica(Kind.UNREACHABLE, digit - '0', 1, false, "is down"))
+                .toList();
+        assertThat(new Health(List.of(group), problems).status()).isEqualTo(expected);
+    }
+
+    @Test
+    void adviceLeavesTheClusterGreen() {
+        Health health = health(1, List.of(Problem.of(Kind.PARTITIONING_ADVISED, 2, Problem.ALL, false, "partition")));
+        assertThat(health.status()).isEqualTo(ClusterHealth.GREEN);
+        assertThat(health.reasons()).isEmpty();
+        assertThat(health.advice()).containsExactly("partition");
+    }
+
     private static Health health(int leader, List<Problem> problems) {
-        return new Health(List.of(new Health.Group(1, List.of(1, 2, 3), 3, leader)), problems);
+        return new Health(List.of(new Health.Group(1, List.of(1, 2, 3), List.of(1, 2, 3), 3, leader)), problems);
     }
 }

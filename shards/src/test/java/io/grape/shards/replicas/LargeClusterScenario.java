@@ -40,7 +40,7 @@ class LargeClusterScenario {
         for (long id = 0; id < POINTS; id++) {
             points[table.shardOf(1, 0, id)]++;
         }
-        nodes.forEach(groupId -> replicas.reportMembers(groupId, ++index, nodes, List.of()));
+        nodes.forEach(groupId -> replicas.reportMembers(groupId, ++index, nodes, List.of(), List.of()));
     }
 
     @Test
@@ -143,7 +143,7 @@ class LargeClusterScenario {
         moveReplicas();
         List<Integer> voters = planner().nodesForNewGroup(nodeId);
         replicas.create(nodeId, nodeId, voters);
-        replicas.reportMembers(nodeId, ++index, voters, List.of());
+        replicas.reportMembers(nodeId, ++index, voters, List.of(), List.of());
         List<ShardGroup> groups = new ArrayList<>(table.groups());
         groups.add(new ShardGroup(nodeId, ShardGroup.NO_LEADER, voters));
         table = table.withGroups(groups);
@@ -164,7 +164,7 @@ class LargeClusterScenario {
             assertThat(++rounds).as("planning rounds").isLessThan(50);
             for (var assignment : next) {
                 replicas.assign(assignment.groupId(), assignment.expectedIndex(), assignment.nodes(), false);
-                replicas.reportMembers(assignment.groupId(), ++index, assignment.nodes(), List.of());
+                replicas.reportMembers(assignment.groupId(), ++index, assignment.nodes(), List.of(), List.of());
             }
         }
     }

@@ -14,17 +14,23 @@ class ReplicaMoveSelectorTest {
     @Test
     void pairsAdditionWithRemoval() {
         GroupMembers members = members(List.of(1, 2, 3), List.of());
-        assertThat(ReplicaMoveSelector.next(7, List.of(2, 3, 4), members)).isEqualTo(new ReplicaMove(7, 1, 4));
-        assertThat(ReplicaMoveSelector.next(7, List.of(1, 2, 3, 4), members)).isEqualTo(new ReplicaMove(7, -1, 4));
-        assertThat(ReplicaMoveSelector.next(7, List.of(1, 2), members)).isEqualTo(new ReplicaMove(7, 3, -1));
-        assertThat(ReplicaMoveSelector.next(7, List.of(1, 2, 3), members)).isNull();
+        assertThat(ReplicaMoveSelector.next(7, List.of(2, 3, 4), List.of(), members))
+                .isEqualTo(new ReplicaMove(7, 1, 4));
+        assertThat(ReplicaMoveSelector.next(7, List.of(1, 2, 3, 4), List.of(), members))
+                .isEqualTo(new ReplicaMove(7, -1, 4));
+        assertThat(ReplicaMoveSelector.next(7, List.of(1, 2), List.of(), members))
+                .isEqualTo(new ReplicaMove(7, 3, -1));
+        assertThat(ReplicaMoveSelector.next(7, List.of(1, 2, 3), List.of(), members))
+                .isNull();
     }
 
     @Test
     void obsoleteLearnerIsRemovedLast() {
         GroupMembers members = members(List.of(1, 2, 3), List.of(4));
-        assertThat(ReplicaMoveSelector.next(7, List.of(1, 2, 3), members)).isEqualTo(new ReplicaMove(7, 4, -1));
-        assertThat(ReplicaMoveSelector.next(7, List.of(1, 2, 5), members)).isEqualTo(new ReplicaMove(7, 3, 5));
+        assertThat(ReplicaMoveSelector.next(7, List.of(1, 2, 3), List.of(), members))
+                .isEqualTo(new ReplicaMove(7, 4, -1));
+        assertThat(ReplicaMoveSelector.next(7, List.of(1, 2, 5), List.of(), members))
+                .isEqualTo(new ReplicaMove(7, 3, 5));
     }
 
     @Test

@@ -17,7 +17,8 @@ class ReplicaPlannerTest {
 
     private static ReplicaTable table(int groups, Integer... initialMembers) {
         ReplicaTable table = new ReplicaTable(InitialShardTable.of(64, groups, List.of(initialMembers)));
-        table.groups().forEach(group -> table.reportMembers(group.groupId(), 1, group.desiredVoters(), List.of()));
+        table.groups()
+                .forEach(group -> table.reportMembers(group.groupId(), 1, group.desiredVoters(), List.of(), List.of()));
         return table;
     }
 
@@ -41,10 +42,28 @@ class ReplicaPlannerTest {
                 List<Integer> added = new ArrayList<>(assignment.nodes());
                 added.removeAll(before.voters());
                 copiedReplicas += added.size();
-                table.reportMembers(assignment.groupId(), ++index, assignment.nodes(), List.of());
+                table.reportMembers(assignment.groupId(), ++index, assignment.nodes(), List.of(), List.of());
             }
         }
         throw new AssertionError("placement did not converge: " + table.groups());
+    }
+
+    @Test
+    void fullCopiesGoToAtMostNineNodesAndStayWhereTheyAre() {
+        ReplicaTable table = table(1, 1, 2, 3);
+        table.assignNonVoters(1, 1, List.of(11));
+        ReplicaPlanner planner = planner(table, 3, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
+
+        assertThat(planner.nextAssignments()).isEmpty();
+        assertThat(planner.nextNonVoters(Layout.FULL_COPIES))
+                .containsExactly(new Assignment(1, 1, List.of(4, 5, 6, 7, 8, 11)));
+        assertThat(planner.nextNonVoters(Layout.PARTITIONED)).containsExactly(new Assignment(1, 1, List.of()));
+    }
+
+    @Test
+    void groupsThatAreStillBeingMergedGetNoFullCopies() {
+        assertThat(planner(table(2, 1, 2, 3), 3, 1, 2, 3, 4).nextNonVoters(Layout.FULL_COPIES))
+                .isEmpty();
     }
 
     private static Map<Integer, Integer> replicasByNode(ReplicaTable table) {
@@ -82,7 +101,7 @@ class ReplicaPlannerTest {
     void movingOrUnreportedGroupIsNotReassigned() {
         ReplicaTable table = new ReplicaTable(InitialShardTable.of(64, 2, List.of(1, 2)));
         assertThat(planner(table, ALL_NODES, 1, 2, 3).nextAssignments()).isEmpty();
-        table.reportMembers(1, 1, List.of(1), List.of(2));
+        table.reportMembers(1, 1, List.of(1), List.of(2), List.of());
         assertThat(planner(table, ALL_NODES, 1, 2, 3).nextAssignments()).isEmpty();
         assertThat(planner(table, ALL_NODES, 1, 3).nextAssignments())
                 .as("the target node was removed")
@@ -93,7 +112,7 @@ class ReplicaPlannerTest {
     void pinnedGroupMovesOnlyWhenNecessary() {
         ReplicaTable table = table(2, 1, 2);
         table.assign(1, 1, List.of(1), true);
-        table.reportMembers(1, 2, List.of(1), List.of());
+        table.reportMembers(1, 2, List.of(1), List.of(), List.of());
         assertThat(planner(table, ALL_NODES, 1, 2).nextAssignments()).isEmpty();
         table.drain(new Drain(1, ReplicaMove.NO_NODE, false));
         assertThat(planner(table, ALL_NODES, 1, 2).nextAssignments())
@@ -172,7 +191,7 @@ class ReplicaPlannerTest {
         for (int round = 0; round < 40; round++) {
             for (Assignment assignment : planners.get().nextAssignments()) {
                 table.assign(assignment.groupId(), assignment.expectedIndex(), assignment.nodes(), false);
-                table.reportMembers(assignment.groupId(), 100 + round, assignment.nodes(), List.of());
+                table.reportMembers(assignment.groupId(), 100 + round, assignment.nodes(), List.of(), List.of());
             }
         }
     }
@@ -235,7 +254,7 @@ class ReplicaPlannerTest {
     void unreachableNodeKeepsItsReplicas() {
         ReplicaTable table = table(2, 1, 2, 3);
         table.assign(1, 1, List.of(1, 2), false);
-        table.reportMembers(1, 2, List.of(1, 2), List.of());
+        table.reportMembers(1, 2, List.of(1, 2), List.of(), List.of());
         assertThat(plannerWithUnreachable(table, ALL_NODES, 3).nextAssignments())
                 .as("the unreachable node receives no new replicas")
                 .isEmpty();
@@ -289,7 +308,7 @@ class ReplicaPlannerTest {
         ReplicaTable table = table(2, 1, 2);
         for (int home = 1; home <= 2; home++) {
             table.assign(home, 1, List.of(home), false);
-            table.reportMembers(home, 2, List.of(home), List.of());
+            table.reportMembers(home, 2, List.of(home), List.of(), List.of());
         }
         table.drain(new Drain(1, ReplicaMove.NO_NODE, false));
         List<Integer> nodes = List.of(1, 2);

@@ -34,7 +34,8 @@ class ReplicaTableTest {
 
     @Test
     void staleOrInvalidAssignmentIsIgnored() {
-        assertThat(table.reportMembers(1, 7, INITIAL_MEMBERS, List.of())).isTrue();
+        assertThat(table.reportMembers(1, 7, INITIAL_MEMBERS, List.of(), List.of()))
+                .isTrue();
         assertThat(group(1).isConverged()).isTrue();
         assertThat(table.assign(1, 6, List.of(1, 2, 4), true)).isFalse();
         assertThat(table.assign(1, 7, List.of(4, 2, 1), true)).isTrue();
@@ -55,10 +56,13 @@ class ReplicaTableTest {
 
     @Test
     void staleReportIsIgnored() {
-        table.reportMembers(1, 7, List.of(1, 2), List.of(3));
-        assertThat(table.reportMembers(1, 7, INITIAL_MEMBERS, List.of())).isFalse();
-        assertThat(table.reportMembers(1, 5, INITIAL_MEMBERS, List.of())).isFalse();
-        assertThat(table.reportMembers(9, 8, INITIAL_MEMBERS, List.of())).isFalse();
+        table.reportMembers(1, 7, List.of(1, 2), List.of(3), List.of());
+        assertThat(table.reportMembers(1, 7, INITIAL_MEMBERS, List.of(), List.of()))
+                .isFalse();
+        assertThat(table.reportMembers(1, 5, INITIAL_MEMBERS, List.of(), List.of()))
+                .isFalse();
+        assertThat(table.reportMembers(9, 8, INITIAL_MEMBERS, List.of(), List.of()))
+                .isFalse();
         assertThat(group(1).learners()).containsExactly(3);
         assertThat(group(1).references(3)).isTrue();
     }
@@ -74,9 +78,9 @@ class ReplicaTableTest {
         assertThat(table.create(4, 4, List.of(4, 1))).isTrue();
         assertThat(table.create(4, 4, List.of(4, 1))).as("duplicate command").isFalse();
         assertThat(group(4).phase()).isEqualTo(GroupPhase.FORMING);
-        table.reportMembers(4, 1, List.of(4), List.of());
+        table.reportMembers(4, 1, List.of(4), List.of(), List.of());
         assertThat(group(4).phase()).isEqualTo(GroupPhase.FORMING);
-        table.reportMembers(4, 9, List.of(1, 4), List.of());
+        table.reportMembers(4, 9, List.of(1, 4), List.of(), List.of());
         assertThat(group(4).phase()).isEqualTo(GroupPhase.SERVING);
     }
 
@@ -88,7 +92,7 @@ class ReplicaTableTest {
         assertThat(group(3).phase().isInTable()).isTrue();
         assertThat(table.resume(3)).isTrue();
         table.retire(3);
-        table.reportMembers(3, 4, List.of(1), List.of());
+        table.reportMembers(3, 4, List.of(1), List.of(), List.of());
         assertThat(table.park(3)).isTrue();
         assertThat(group(3).phase().isInTable()).isFalse();
         assertThat(table.create(3, 5, List.of(5, 1))).isTrue();
@@ -100,13 +104,13 @@ class ReplicaTableTest {
     void unreportedGroupCannotBeParked() {
         table.create(4, 4, List.of(4, 1));
         assertThat(table.park(4)).as("bootstrap status is unknown").isFalse();
-        table.reportMembers(4, 1, List.of(4), List.of());
+        table.reportMembers(4, 1, List.of(4), List.of(), List.of());
         assertThat(table.park(4)).isTrue();
     }
 
     @Test
     void lostGroupHasNoMembersAndItsIdIsNotReused() {
-        table.reportMembers(1, 7, INITIAL_MEMBERS, List.of());
+        table.reportMembers(1, 7, INITIAL_MEMBERS, List.of(), List.of());
         assertThat(table.abandon(1, 7)).as("group is serving").isFalse();
         assertThat(table.abandon(9, 7)).as("no such group").isFalse();
         table.create(4, 4, List.of(4, 1));
@@ -114,7 +118,7 @@ class ReplicaTableTest {
         assertThat(table.abandon(4, GroupReplicas.NEVER_REPORTED)).isTrue();
         assertThat(group(4).references(4) || group(4).references(1)).isFalse();
         assertThat(group(4).isConverged()).isTrue();
-        assertThat(table.reportMembers(4, 9, List.of(4), List.of()))
+        assertThat(table.reportMembers(4, 9, List.of(4), List.of(), List.of()))
                 .as("late report from a recovered replica")
                 .isFalse();
         assertThat(table.assign(4, group(4).configurationIndex(), List.of(1), true))
@@ -125,16 +129,16 @@ class ReplicaTableTest {
 
     @Test
     void formerTargetStaysReferencedUntilMembershipConverges() {
-        table.reportMembers(1, 7, List.of(1, 2, 3), List.of());
+        table.reportMembers(1, 7, List.of(1, 2, 3), List.of(), List.of());
         table.assign(1, 7, List.of(1, 2, 4), false);
         table.assign(1, 7, List.of(1, 2, 5), false);
         assertThat(group(1).references(4))
                 .as("the leader may already be adding node 4")
                 .isTrue();
-        table.reportMembers(1, 8, List.of(1, 2, 3), List.of(5));
+        table.reportMembers(1, 8, List.of(1, 2, 3), List.of(5), List.of());
         assertThat(group(1).references(4)).isTrue();
         assertThat(group(1).references(3)).isTrue();
-        table.reportMembers(1, 9, List.of(1, 2, 5), List.of());
+        table.reportMembers(1, 9, List.of(1, 2, 5), List.of(), List.of());
         assertThat(group(1).references(4)).isFalse();
         assertThat(group(1).references(3)).isFalse();
     }
@@ -152,7 +156,7 @@ class ReplicaTableTest {
 
     @Test
     void tableRoundTrips() {
-        table.reportMembers(1, 7, List.of(1, 2), List.of(3));
+        table.reportMembers(1, 7, List.of(1, 2), List.of(3), List.of());
         table.assign(1, 7, List.of(1, 2, 4), true);
         table.create(4, 4, List.of(1, 4));
         table.drain(new Drain(2, 4, false));
@@ -200,8 +204,40 @@ class ReplicaTableTest {
     }
 
     @Test
+    void nonVoterConvergesOnlyOnceItHasCaughtUp() {
+        table.reportMembers(1, 7, INITIAL_MEMBERS, List.of(), List.of());
+        assertThat(table.assignNonVoters(1, 6, List.of(4))).as("stale index").isFalse();
+        assertThat(table.assignNonVoters(1, 7, List.of(3, 4))).isTrue();
+        assertThat(group(1).desiredNonVoters()).containsExactly(4);
+        assertThat(group(1).references(4)).isTrue();
+
+        table.reportMembers(1, 8, INITIAL_MEMBERS, List.of(4), List.of());
+        assertThat(group(1).isConverged()).isFalse();
+        assertThat(table.reportMembers(1, 8, INITIAL_MEMBERS, List.of(4), List.of(4)))
+                .isTrue();
+        assertThat(table.reportMembers(1, 8, INITIAL_MEMBERS, List.of(4), List.of()))
+                .as("a delayed report")
+                .isFalse();
+        assertThat(group(1).isConverged()).isTrue();
+    }
+
+    @Test
+    void layoutAndNonVotersAreSavedInAFormatThatOnlyTheyNeed() {
+        assertThat(table.encode()[0]).as("the version that 0.4 reads").isEqualTo((byte) 2);
+        table.setLayout(Layout.FULL_COPIES);
+        table.reportMembers(2, 7, INITIAL_MEMBERS, List.of(4), List.of(4));
+        table.assignNonVoters(2, 7, List.of(4, 5));
+
+        ReplicaTable copy = new ReplicaTable(INITIAL_TABLE);
+        copy.decode(ByteBuffer.wrap(table.encode()).order(ByteOrder.LITTLE_ENDIAN));
+
+        assertThat(copy.layout()).isEqualTo(Layout.FULL_COPIES);
+        assertThat(copy.groups()).isEqualTo(table.groups());
+    }
+
+    @Test
     void rejectsMalformedInput() {
-        assertThatThrownBy(() -> table.decode(bytes(3, 0, 0))).hasMessageContaining("version 3");
+        assertThatThrownBy(() -> table.decode(bytes(4, 0, 0))).hasMessageContaining("version 4");
         assertThatThrownBy(() -> table.decode(bytes(2, 1 << 30, 0))).hasMessageContaining("entries");
         assertThatThrownBy(() -> GroupPhase.of(5)).isInstanceOf(IllegalArgumentException.class);
         assertThat(List.of(GroupPhase.values())).allMatch(phase -> GroupPhase.of(phase.code()) == phase);

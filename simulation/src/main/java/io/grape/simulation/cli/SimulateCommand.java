@@ -145,6 +145,13 @@ final class SimulateCommand implements Callable<Integer> {
     private int points;
 
     @Option(
+            names = "--layouts",
+            paramLabel = "N",
+            description = "Start with full copies, and partition and merge in turn until N layouts have been used;"
+                    + " requires --rebalance")
+    private int layouts;
+
+    @Option(
             names = "--each-step",
             description = "Instead of random faults, cut power in a separate run for each step, phase and victim"
                     + " of a replica move and a shard migration; requires --replicas")
@@ -225,8 +232,8 @@ final class SimulateCommand implements Callable<Integer> {
 
     private SimulationConfig config() {
         try {
-            PlacementConfig placement =
-                    new PlacementConfig(joins, leaves, replicas, replicaMoves, transientNodes, rebalance, points);
+            PlacementConfig placement = new PlacementConfig(
+                    joins, leaves, replicas, replicaMoves, transientNodes, rebalance, points, layouts);
             return new SimulationConfig(nodes, groups, shards, migrations, clients, faultDurationMs, defect, placement);
         } catch (IllegalArgumentException e) {
             throw new picocli.CommandLine.ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);

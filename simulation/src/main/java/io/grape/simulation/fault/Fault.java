@@ -117,6 +117,9 @@ public sealed interface Fault {
     /** Starts a new node and adds it to the cluster. */
     record Join(int node) implements Fault {}
 
+    /** Partitions the cluster (1), or merges its groups into full copies (0). Replaces any earlier request. */
+    record ChangeLayout(int partitioned) implements Fault {}
+
     /** Drains a node, removes it from the cluster and shuts it down. */
     record Leave(int node) implements Fault {}
 

@@ -84,6 +84,28 @@ public final class PlacementScriptGenerator {
         return faults;
     }
 
+    /**
+     * Generates the changes between a number of layouts, with crashes of the migrations and replica moves that follow. The
+     * first layout is full copies, into which a cluster with several groups is merged early on.
+     */
+    public List<TimedFault> generateLayoutChanges(int layouts, int migrationSteps) {
+        List<TimedFault> faults = new ArrayList<>();
+        for (int i = params.groups() > 1 ? 0 : 1; i < layouts; i++) {
+            int atMs = randomTimeMs(PERCENT * i / (layouts + 1), PERCENT * i / (layouts + 1) + 10);
+            addWithCrashes(faults, atMs, new Fault.ChangeLayout(i % 2));
+            faults.add(new TimedFault(
+                    atMs,
+                    new Fault.AtStep(
+                            random.nextInt(migrationSteps),
+                            random.nextInt(2),
+                            Fault.AtStep.CRASH,
+                            random.nextInt(Fault.AtStep.ALL_NODES + 1),
+                            random.nextInt(2),
+                            5 + random.nextInt(MAX_DOWNTIME_MS))));
+        }
+        return faults;
+    }
+
     private int randomTimeMs(int fromPercent, int toPercent) {
         int windowMs = Math.max(1, params.durationMs() - START_MS);
         return START_MS

@@ -17,6 +17,7 @@ import io.grape.raft.pipeline.JournalMaintenance;
 import io.grape.server.EndpointAnnouncer;
 import io.grape.server.session.SessionPolicy;
 import io.grape.server.session.SessionRegistry;
+import io.grape.shards.health.Capacity;
 import io.grape.simulation.world.LocalClock;
 import io.grape.simulation.world.VirtualDisk;
 import io.grape.simulation.world.VirtualNetwork;
@@ -129,7 +130,7 @@ final class NodeProcess {
         for (boolean isControl : List.of(false, true)) {
             queryWorkers.add(node.newQueryWorker(
                     new QueryWorker.Setup("query", isControl, () -> {}, LangUtil::rethrowUnchecked),
-                    node.newQueryContext(List::of)));
+                    node.newQueryContext(List::of, _ -> Capacity.UNKNOWN)));
         }
     }
 

@@ -32,6 +32,7 @@ import java.util.stream.IntStream;
  * @param groups number of data groups at bootstrap
  * @param maxGroups maximum number of data groups
  * @param replicas replicas per group; see {@link PlacementConfig}
+ * @param isLayoutManual whether only the operator partitions the cluster
  * @param rebalances whether shards are rebalanced automatically
  * @param shards number of shards
  * @param leases whether leaders serve lease reads
@@ -44,6 +45,7 @@ public record NodeSettings(
         int groups,
         int maxGroups,
         int replicas,
+        boolean isLayoutManual,
         boolean rebalances,
         int shards,
         boolean leases,
@@ -136,6 +138,9 @@ public record NodeSettings(
     }
 
     private GroupGrowth growth() {
+        if (isLayoutManual) {
+            return GroupGrowth.MANUAL;
+        }
         if (maxGroups == groups) {
             return GroupGrowth.FIXED;
         }

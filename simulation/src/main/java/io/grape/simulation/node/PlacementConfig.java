@@ -12,9 +12,17 @@ import io.grape.shards.replicas.ReplicaPlanner;
  * @param transientNodes number of joining nodes that are drained and removed shortly afterwards
  * @param rebalances whether shards are rebalanced automatically
  * @param points number of additional points, which must be spread evenly over the nodes at the end of the run
+ * @param layouts number of layouts in turn, starting with full copies and alternating with partitions; 0 for the automatic one
  */
 public record PlacementConfig(
-        int joins, int leaves, int replicas, int moves, int transientNodes, boolean rebalances, int points) {
+        int joins,
+        int leaves,
+        int replicas,
+        int moves,
+        int transientNodes,
+        boolean rebalances,
+        int points,
+        int layouts) {
     /** Replica count that disables automatic placement, so that only the fault script changes membership. */
     public static final int FIXED_MEMBERS = -1;
 
@@ -30,6 +38,9 @@ public record PlacementConfig(
         if (points < 0 || (points > 0 && !rebalances)) {
             throw new IllegalArgumentException("points must not be negative, and require --rebalance: " + points);
         }
+        if (layouts < 0 || (layouts > 0 && !rebalances)) {
+            throw new IllegalArgumentException("layouts must not be negative, and require --rebalance: " + layouts);
+        }
         if (transientNodes < 0 || transientNodes > joins) {
             throw new IllegalArgumentException(
                     "transient nodes must be between 0 and the number of joins (" + joins + "): " + transientNodes);
@@ -38,6 +49,12 @@ public record PlacementConfig(
             throw new IllegalArgumentException(
                     "joins, leaves, replica moves and rebalancing require a replica count; set --replicas");
         }
+    }
+
+    /** Creates a configuration with the automatic layout. */
+    public PlacementConfig(
+            int joins, int leaves, int replicas, int moves, int transientNodes, boolean rebalances, int points) {
+        this(joins, leaves, replicas, moves, transientNodes, rebalances, points, 0);
     }
 
     /** Creates a configuration without automatic rebalancing. */

@@ -196,6 +196,11 @@ public final class VectorGraph implements AutoCloseable {
         return nodes.layout().paddedDimension();
     }
 
+    /** Returns the size of a node's code and neighbor list. */
+    public int nodeBytes() {
+        return nodes.layout().nodeBytes();
+    }
+
     /** Returns the construction parameters. */
     public GraphConfig config() {
         return config;

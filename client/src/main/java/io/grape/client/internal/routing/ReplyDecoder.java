@@ -20,10 +20,12 @@ import io.grape.codecs.sbe.UpdateReplyDecoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.log.LogDecoder;
+import io.grape.shards.health.Capacity;
 import io.grape.shards.health.Problem;
 import io.grape.shards.health.ProblemCodec;
 import io.grape.shards.rebalance.MoveState;
 import io.grape.shards.rebalance.RebalanceState;
+import io.grape.shards.replicas.Layout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
@@ -173,6 +175,14 @@ public final class ReplyDecoder {
                 reply.activeFeatureVersion(),
                 reply.supportedFeatureVersion(),
                 reply.lastBackupMs(),
+                Layout.of(reply.layout()),
+                reply.diskBytes() == StatusReplyDecoder.diskBytesNullValue()
+                        ? Capacity.UNKNOWN
+                        : new Capacity(
+                                reply.diskBytes(),
+                                reply.diskLimitBytes(),
+                                reply.memoryBytes(),
+                                reply.memoryLimitBytes()),
                 problems(reply));
     }
 

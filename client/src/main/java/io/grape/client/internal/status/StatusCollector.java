@@ -19,7 +19,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Queries all replicas, and passes their replies, and the absence of replies, to {@link Health}. */
@@ -49,13 +48,17 @@ public final class StatusCollector {
                                 .map(node -> query.apply(node.nodeId(), groupId))
                                 .toList()));
         List<Group> groups = new ArrayList<>();
-        groups.add(new Group(
-                RequestRouter.METADATA_GROUP, nodes.stream().map(Node::nodeId).toList(), reachable, 0));
+        List<Integer> nodeIds = nodes.stream().map(Node::nodeId).toList();
+        groups.add(new Group(RequestRouter.METADATA_GROUP, nodeIds, nodeIds, reachable, 0));
         table.groups().forEach(group -> {
             List<CompletableFuture<NodeStatus>> pending = replies.get(group.groupId());
             if (pending != null) {
                 groups.add(new Group(
-                        group.groupId(), group.members(), responses(pending), shardsOf(table, group.groupId())));
+                        group.groupId(),
+                        group.members(),
+                        group.voters(),
+                        responses(pending),
+                        table.shardCountOf(group.groupId())));
             }
         });
         return new ClusterStatus(nodes, groups, table.shardCount(), assess(nodes, groups));
@@ -76,12 +79,6 @@ public final class StatusCollector {
         return failure instanceof GrapeException rejection
                 ? rejection.code() + ": " + rejection.getMessage()
                 : Objects.toString(failure, "");
-    }
-
-    private static int shardsOf(ShardTable table, int groupId) {
-        return (int) IntStream.range(0, table.shardCount())
-                .filter(shard -> table.groupOf(shard) == groupId)
-                .count();
     }
 
     private static Health assess(List<Node> nodes, List<Group> groups) {
@@ -117,6 +114,6 @@ public final class StatusCollector {
                 .mapToInt(NodeStatus::desiredReplicas)
                 .max()
                 .orElse(0);
-        return new Health.Group(group.groupId(), group.members(), desired, group.leaderNodeId());
+        return new Health.Group(group.groupId(), group.members(), group.voters(), desired, group.leaderNodeId());
     }
 }

@@ -11,6 +11,7 @@ import io.grape.model.query.Hit;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
 import io.grape.model.where.WhereParser;
+import io.grape.shards.ShardTable;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,8 +21,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,12 +38,18 @@ import java.util.stream.Stream;
 public final class Demo {
     private static final String WORDS_COLLECTION = "words";
     private static final String FAILOVER_COLLECTION = "failover";
+    private static final String PARTITION_COLLECTION = "partition";
     private static final List<String> SAMPLE_WORDS = List.of("king", "paris", "guitar", "seven", "quickly", "grape");
     private static final String SAMPLE_FILTER = "length >= 6 and text starts with 'p'";
     private static final int K = 10;
     private static final int CHECKED_SEARCHES = 50;
     private static final long CHECK_SEED = 42;
     private static final int WRITES_PER_SECOND = 2000;
+    private static final int PARTITION_WRITES_PER_SECOND = 200;
+
+    /** Busy nodes hand over as few as two shards per second, so the default of 1,024 would take minutes. */
+    private static final int PARTITION_SHARDS = 64;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
@@ -68,8 +77,10 @@ public final class Demo {
         boolean removable = false;
         try (LocalCluster cluster = LocalCluster.create(spec, settings.keepRunning());
                 ShutdownHook _ = ShutdownHook.add("abandon-demo", () -> cleanUpOnShutdown(cluster))) {
-            // Three nodes would have one group by default, which would not show sharding.
-            cluster.setClusterKey("groups", "per-node");
+            cluster.setClusterKey("initial-groups", 1);
+            if (settings.partitions()) {
+                cluster.setClusterKey("shards", PARTITION_SHARDS);
+            }
             start(cluster, words);
             removable = passed && !settings.keepRunning();
         } finally {
@@ -146,9 +157,21 @@ public final class Demo {
             written = new FailoverStep(cluster, monitor, out).run(stream, failover);
         }
 
-        out.step(5, "Verify every acknowledged write on every node");
-        verifyWrites(cluster, client, words, collection, loaded);
-        verifyWrites(cluster, client, words, failover, written);
+        Map<CollectionInfo, BitSet> acknowledged = new LinkedHashMap<>();
+        acknowledged.put(collection, loaded);
+        acknowledged.put(failover, written);
+        if (settings.partitions()) {
+            out.step(5, "Add a node, and partition the cluster under write load");
+            CollectionInfo moving = client.createCollection(PARTITION_COLLECTION, words.dimension(), Metric.COSINE)
+                    .info();
+            try (WriteStream stream = new WriteStream(client, moving, words, PARTITION_WRITES_PER_SECOND)) {
+                acknowledged.put(moving, new PartitionStep(cluster, client, out).run(stream));
+            }
+            monitor.awaitConvergence(TIMEOUT);
+        }
+
+        out.step(settings.partitions() ? 6 : 5, "Verify every acknowledged write on every node");
+        acknowledged.forEach((each, ids) -> verifyWrites(cluster, client, words, each, ids));
         if (passed) {
             out.line("No acknowledged writes were lost.");
         }
@@ -222,9 +245,10 @@ public final class Demo {
 
     private void verifyWrites(
             LocalCluster cluster, GrapeClient client, WordVectors words, CollectionInfo collection, BitSet ids) {
+        ShardTable table = client.shards().table();
         for (int nodeId = 1; nodeId <= cluster.size(); nodeId++) {
-            WriteVerifier.Result result =
-                    new WriteVerifier(words).check(client.collection(collection).onNode(nodeId), ids);
+            WriteVerifier.Result result = new WriteVerifier(words)
+                    .check(client.collection(collection).onNode(nodeId), heldBy(nodeId, table, collection, ids));
             if (result.isComplete()) {
                 out.line(
                         "node %d, '%s': all %,d points present with matching vectors and payloads",
@@ -236,6 +260,15 @@ public final class Demo {
                         nodeId, collection.name(), result.missing(), result.mismatched());
             }
         }
+    }
+
+    /** A node of a partitioned cluster holds only the points of its groups. */
+    private static BitSet heldBy(int nodeId, ShardTable table, CollectionInfo collection, BitSet ids) {
+        BitSet held = new BitSet();
+        ids.stream()
+                .filter(id -> table.isMember(table.groupOf(table.shardOf(collection.id(), 0, id)), nodeId))
+                .forEach(held::set);
+        return held;
     }
 
     private void printConnectionHelp(LocalCluster cluster) {

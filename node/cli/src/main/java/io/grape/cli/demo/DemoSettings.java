@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param syncPolicy force, async or none
  * @param mainClass main class of the node processes
  * @param keepRunning whether to leave the cluster running
+ * @param partitions whether to add a node and partition the cluster under writes
  * @param promptInput input for the interactive prompt, or null to skip it
  */
 public record DemoSettings(
@@ -23,4 +24,5 @@ public record DemoSettings(
         String syncPolicy,
         String mainClass,
         boolean keepRunning,
+        boolean partitions,
         @Nullable BufferedReader promptInput) {}

@@ -3,13 +3,36 @@ package io.grape.cli.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.admin.NodeStatus;
+import io.grape.shards.health.Capacity;
+import io.grape.shards.replicas.Layout;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClusterMonitorTest {
     private static NodeStatus node(int id, int leader, long last, long committed, long applied) {
         return new NodeStatus(
-                id, 1, leader, 4, last, last, committed, applied, 0, 0, 1, true, "force", "data", "1", "", 0, 1, 1, 0,
+                id,
+                1,
+                leader,
+                4,
+                last,
+                last,
+                committed,
+                applied,
+                0,
+                0,
+                1,
+                true,
+                "force",
+                "data",
+                "1",
+                "",
+                0,
+                1,
+                1,
+                0,
+                Layout.AUTOMATIC,
+                Capacity.UNKNOWN,
                 List.of());
     }
 

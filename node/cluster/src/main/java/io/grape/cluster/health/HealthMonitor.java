@@ -7,10 +7,12 @@ import io.grape.cluster.monitor.PeerComparisons;
 import io.grape.cluster.monitor.SlowNodeDetector;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.shards.ShardGroup;
+import io.grape.shards.health.Capacity;
 import io.grape.shards.health.Health;
 import io.grape.shards.health.PauseAwareClock;
 import io.grape.shards.health.Problem;
 import io.grape.shards.health.Problem.Kind;
+import io.grape.shards.replicas.Layout;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
@@ -118,6 +120,9 @@ public final class HealthMonitor implements Agent {
         problems.addAll(slowNodes.problems());
         problems.addAll(clusterClock.problems());
         problems.addAll(storage.collections());
+        if (cluster.layout() == Layout.FULL_COPIES) {
+            problems.addAll(storage.adviseOnFullCopy());
+        }
         problems.addAll(skippedEntries());
         for (HostedGroup group : groups.dataGroups()) {
             if (isDiverged.test(group.groupId())) {
@@ -164,6 +169,11 @@ public final class HealthMonitor implements Agent {
         return new Health(describeGroups(), concat(localProblems(), reports.received()));
     }
 
+    /** Measures the local replica of a data group, or all of them if given the metadata group. */
+    public Capacity capacity(int groupId) {
+        return storage.capacity(groupId);
+    }
+
     /** Explains that this node has reached no quorum of a group for five seconds, or returns null if it has. */
     public @Nullable String missingQuorum(int groupId) {
         return quorums.reason(groupId);
@@ -180,6 +190,7 @@ public final class HealthMonitor implements Agent {
         return new Health.Group(
                 groupId,
                 group.members(),
+                group.voters(),
                 desiredReplicas,
                 local == null ? Health.Group.UNKNOWN_LEADER : local.status().leaderNodeId());
     }

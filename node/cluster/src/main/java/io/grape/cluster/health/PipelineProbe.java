@@ -32,8 +32,8 @@ public final class PipelineProbe implements Agent {
     private volatile List<Follower> followers = List.of();
     private volatile boolean isJournalFull;
 
-    /** A voter that lacks entries of the local leader, or whose responses that leader has not accepted lately. */
-    record Follower(int groupId, int nodeId, long matchIndex, long lastIndex, boolean isSilent) {}
+    /** A member that lacks entries of the local leader, or whose responses that leader has not accepted lately. */
+    record Follower(int groupId, int nodeId, long matchIndex, long lastIndex, boolean isSilent, boolean isVoter) {}
 
     /** Creates a probe. The suppliers are called on the pipeline's thread. */
     public PipelineProbe(Supplier<List<RaftGroup>> groups, BooleanSupplier journalFull, NanoClock clock) {
@@ -80,12 +80,18 @@ public final class PipelineProbe implements Agent {
         long silenceNs = Math.max(
                 TimeUnit.SECONDS.toNanos(ProgressWatch.STALL_S),
                 group.config().timing().electionTimeoutNs());
-        for (int i = 0; i < group.membership().incomingCount(); i++) {
-            int nodeId = group.membership().incoming(i);
+        for (int i = 0; i < group.membership().memberCount(); i++) {
+            int nodeId = group.membership().member(i);
             long match = group.matchIndex(nodeId);
             boolean isSilent = !group.isRecentlyActive(nodeId, silenceNs, nowNs);
             if (nodeId != group.config().nodeId() && (isSilent || match < group.lastIndex())) {
-                scratch.add(new Follower(group.config().groupId(), nodeId, match, group.lastIndex(), isSilent));
+                scratch.add(new Follower(
+                        group.config().groupId(),
+                        nodeId,
+                        match,
+                        group.lastIndex(),
+                        isSilent,
+                        group.membership().isIncoming(nodeId)));
             }
         }
     }

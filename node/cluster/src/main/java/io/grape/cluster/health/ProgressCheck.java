@@ -82,7 +82,9 @@ final class ProgressCheck {
             faults.add(pipeline.faults(nowNs));
             // The last sample of a stalled pipeline says nothing about its followers.
             if (!faults.getLast().containsKey(Kind.PIPELINE_STALLED)) {
-                pipeline.followers().forEach(follower -> checkFollower(follower, problems));
+                pipeline.followers().stream()
+                        .filter(this::shouldKeepUp)
+                        .forEach(follower -> checkFollower(follower, problems));
             }
         }
         if (admission.isStalled(nowNs)) {
@@ -93,6 +95,13 @@ final class ProgressCheck {
             checkReplica(group, faults.get(layout.pipelineOf(group.groupId())), problems);
         }
         return problems;
+    }
+
+    /** A learner of a data group is listed in the table once it has caught up as a non-voter. */
+    private boolean shouldKeepUp(Follower follower) {
+        return follower.isVoter()
+                || (follower.groupId() != HostedGroups.METADATA
+                        && groups.members(follower.groupId()).contains(follower.nodeId()));
     }
 
     private void checkFollower(Follower follower, List<Problem> problems) {

@@ -26,12 +26,12 @@ final class QuorumWatch {
         Map<Integer, Long> lost = new HashMap<>();
         Map<Integer, String> lasting = new HashMap<>();
         for (Health.Group group : groups) {
-            List<Integer> silent = group.members().stream()
+            List<Integer> silent = group.voters().stream()
                     .filter(silentNodes::contains)
                     .sorted()
                     .toList();
             if (group.leaderNodeId() == Health.Group.NO_LEADER
-                    || 2 * silent.size() >= group.members().size()) {
+                    || 2 * silent.size() >= group.voters().size()) {
                 long sinceNs = lostSinceNs.getOrDefault(group.groupId(), runningNs);
                 lost.put(group.groupId(), sinceNs);
                 long seconds = TimeUnit.NANOSECONDS.toSeconds(runningNs - sinceNs);
@@ -47,7 +47,7 @@ final class QuorumWatch {
     private String describe(Health.Group group, List<Integer> silent, long seconds) {
         String cause = silent.isEmpty() ? "have elected no leader" : "include the unreachable nodes " + silent;
         return "node " + nodeId + " has reached no quorum of group " + group.groupId() + " for " + seconds
-                + " s: its members " + group.members() + " " + cause + "; use another node, or check 'grape status'";
+                + " s: its members " + group.voters() + " " + cause + "; use another node, or check 'grape status'";
     }
 
     /** Returns why requests should not wait for a group, or null if they should. */

@@ -4,8 +4,11 @@ import io.grape.cluster.PeriodicTask;
 import io.grape.cluster.Proposer;
 import io.grape.codecs.sbe.BootstrapClusterEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.PlacementAction;
+import io.grape.codecs.sbe.PlacementCommandEncoder;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardHash;
+import io.grape.shards.replicas.Layout;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
@@ -13,11 +16,12 @@ import io.grape.store.group.PerReplica;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the catalog from the metadata group into the data groups that this node leads. When the locally applied
  * catalog is newer than a data group's, the difference is proposed to that group. On the metadata leader, this
- * task also proposes the cluster's bootstrap entry.
+ * task also proposes the cluster's first layout and its bootstrap entry.
  *
  * <p>If a leader fails before its proposal commits, the next leader detects the same difference and proposes again.
  * Each entry carries the catalog revision, and stale revisions are ignored.
@@ -45,7 +49,7 @@ public final class CatalogPropagator implements PeriodicTask {
     private final Proposer proposer;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(512);
     private long bootstrapProposedNs;
-    private boolean bootstrapProposed;
+    private @Nullable Layout layoutAtProposal;
     private long propagatedRevision = -1;
     private long lastCheckNs;
 
@@ -82,7 +86,7 @@ public final class CatalogPropagator implements PeriodicTask {
         int work = 0;
         if (!cluster.isBootstrapped()
                 && isReadyLeader(metadata)
-                && (!bootstrapProposed || nowNs - bootstrapProposedNs >= RETRY_INTERVAL_NS)) {
+                && (cluster.layout() != layoutAtProposal || nowNs - bootstrapProposedNs >= RETRY_INTERVAL_NS)) {
             work += proposeBootstrap(nowNs);
         }
         long revision = metadata.state().catalogRevision();
@@ -124,20 +128,34 @@ public final class CatalogPropagator implements PeriodicTask {
                 && group.appliedIndex().getAsLong() >= group.status().readyIndex();
     }
 
+    /** The layout is committed first, because a cluster that is bootstrapped without one counts as created by 0.4. */
     private int proposeBootstrap(long nowNs) {
+        Layout layout = cluster.layout();
+        boolean needsLayout = groupCount == 1 && layout == Layout.AUTOMATIC;
+        if (!(needsLayout ? offerLayout() : offerBootstrap())) {
+            return 0;
+        }
+        layoutAtProposal = layout;
+        bootstrapProposedNs = nowNs;
+        return 1;
+    }
+
+    private boolean offerLayout() {
+        PlacementCommandEncoder command = new PlacementCommandEncoder()
+                .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
+                .action(PlacementAction.USE_FULL_COPIES);
+        command.nodesCount(0);
+        return proposer.offer(metadata.groupId(), command.buffer(), command.limit());
+    }
+
+    private boolean offerBootstrap() {
         BootstrapClusterEncoder encoder = new BootstrapClusterEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .shardCount(shardCount)
                 .groupCount(groupCount)
                 .hashVersion(ShardHash.VERSION)
                 .ownersHash(cluster.initialTable().ownersHash());
-        int length = MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
-        if (!proposer.offer(metadata.groupId(), buffer, length)) {
-            return 0;
-        }
-        bootstrapProposed = true;
-        bootstrapProposedNs = nowNs;
-        return 1;
+        return proposer.offer(metadata.groupId(), buffer, encoder.limit());
     }
 
     private int proposeCatalog(Target target, long nowNs) {

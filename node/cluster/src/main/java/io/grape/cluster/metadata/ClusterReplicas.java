@@ -8,6 +8,7 @@ import io.grape.shards.ShardTable;
 import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.replicas.Layout;
 import io.grape.shards.replicas.ReplicaTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import java.util.Map;
 
 /**
  * The metadata group's replica placement state. Keeps the shard table consistent with it: every serving group is
- * listed with the voters that its leader last reported.
+ * listed with the voters and non-voters that its leader last reported.
  *
  * <p>Modified only by the apply agent. {@link #view} and {@link #hash} may be called from any thread.
  */
@@ -29,7 +30,7 @@ final class ClusterReplicas {
 
     ClusterReplicas(ShardTable initialTable) {
         this.replicaTable = new ReplicaTable(initialTable);
-        this.view = new ReplicaView(replicaTable.groups(), replicaTable.drains());
+        this.view = new ReplicaView(replicaTable.groups(), replicaTable.drains(), replicaTable.layout());
         this.hash = Arrays.hashCode(replicaTable.encode());
     }
 
@@ -66,7 +67,7 @@ final class ClusterReplicas {
 
     private void publish() {
         hash = Arrays.hashCode(replicaTable.encode());
-        view = new ReplicaView(replicaTable.groups(), replicaTable.drains());
+        view = new ReplicaView(replicaTable.groups(), replicaTable.drains(), replicaTable.layout());
     }
 
     /**
@@ -95,15 +96,17 @@ final class ClusterReplicas {
             case ASSIGN ->
                 hasExpectedTarget(groupId, nodes(command, ReplicaRole.VOTER))
                         && replicaTable.assign(groupId, index, nodes(command, ReplicaRole.WANTED), flag);
+            case ASSIGN_NON_VOTERS -> replicaTable.assignNonVoters(groupId, index, nodes(command, ReplicaRole.WANTED));
             case REPORT -> {
-                List<Integer> voters = new ArrayList<>();
-                List<Integer> learners = new ArrayList<>();
-                for (PlacementCommandDecoder.NodesDecoder node : command.nodes()) {
-                    boolean isVoter = node.role() == ReplicaRole.VOTER;
-                    (isVoter ? voters : learners).add(node.nodeId());
-                }
-                yield replicaTable.reportMembers(groupId, index, voters, learners);
+                List<Integer> nonVoters = nodes(command, ReplicaRole.NON_VOTER);
+                List<Integer> learners = nodes(command, ReplicaRole.LEARNER);
+                learners.addAll(nonVoters);
+                yield replicaTable.reportMembers(
+                        groupId, index, nodes(command, ReplicaRole.VOTER), learners, nonVoters);
             }
+            case USE_AUTOMATIC_LAYOUT -> replicaTable.setLayout(Layout.AUTOMATIC);
+            case USE_FULL_COPIES -> replicaTable.setLayout(Layout.FULL_COPIES);
+            case USE_PARTITIONS -> replicaTable.setLayout(Layout.PARTITIONED);
             case DRAIN -> replicaTable.drain(new Drain(nodeId, toNodeId, flag));
             case CANCEL_DRAIN -> flag ? replicaTable.endAutomaticDrain(nodeId) : replicaTable.cancelDrain(nodeId);
             case CREATE_GROUP -> replicaTable.create(groupId, nodeId, nodes(command, ReplicaRole.WANTED));
@@ -159,13 +162,16 @@ final class ClusterReplicas {
             if (group.phase().isInTable()) {
                 // Reuse unchanged entries: a command affects one group out of possibly thousands.
                 ShardGroup existing = groups.size() < previous.size() ? previous.get(groups.size()) : null;
-                List<Integer> members = group.isReported() ? group.voters() : group.desiredVoters();
+                List<Integer> members = new ArrayList<>(group.isReported() ? group.voters() : group.desiredVoters());
+                members.addAll(group.nonVoters());
+                int nonVoters = group.nonVoters().size();
                 if (existing != null
                         && existing.groupId() == group.groupId()
-                        && existing.members().equals(members)) {
+                        && existing.members().equals(members)
+                        && existing.nonVoterCount() == nonVoters) {
                     groups.add(existing);
                 } else {
-                    groups.add(new ShardGroup(group.groupId(), shards.leaderOf(group.groupId()), members));
+                    groups.add(new ShardGroup(group.groupId(), shards.leaderOf(group.groupId()), members, nonVoters));
                 }
             }
         }

@@ -23,6 +23,7 @@ import io.grape.shards.rebalance.RebalanceMove;
 import io.grape.shards.rebalance.RebalanceRun;
 import io.grape.shards.rebalance.RebalanceState;
 import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.replicas.Layout;
 import io.grape.shards.table.NodeSpec;
 import io.grape.store.events.StoreEvents;
 import io.grape.store.group.HostedGroups;
@@ -53,7 +54,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *     28     8  lastBackupMs  when the last backup succeeded, or 0
  *      +     *  nodes         see NodeRegistry
  *      +     4  groupCount    number of groups
- *      +     *  groups        per group: int groupId, int memberCount, int nodeId per member
+ *      +     *  groups        per group: int groupId, short memberCount, short nonVoterCount, int nodeId per member
  *      +   2*S  owners        owning group of each shard
  *      +   8*S  epochs        epoch of each shard
  *      +   4+n  rebalance     length-prefixed RebalanceState
@@ -194,6 +195,11 @@ public final class ClusterState implements ClusterSummary {
     }
 
     @Override
+    public Layout layout() {
+        return replicas().layout();
+    }
+
+    @Override
     public int desiredReplicas(int groupId) {
         GroupReplicas group = replicas().group(groupId);
         return group == null ? 0 : group.desiredVoters().size();
@@ -250,7 +256,7 @@ public final class ClusterState implements ClusterSummary {
                     members.add(nodeId);
                 }
             }
-            groups.add(new ShardGroup(group.groupId(), ShardGroup.NO_LEADER, members));
+            groups.add(new ShardGroup(group.groupId(), ShardGroup.NO_LEADER, members, group.nonVoterCount()));
         }
         ShardTable updated = table.withGroups(groups);
         if (!updated.groups().equals(table.groups())) {
@@ -493,7 +499,10 @@ public final class ClusterState implements ClusterSummary {
         position = putInt(out, position, saved.groups().size());
         for (ShardGroup group : saved.groups()) {
             position = putInt(out, position, group.groupId());
-            position = putInt(out, position, group.members().size());
+            position = putInt(
+                    out,
+                    position,
+                    group.nonVoterCount() << Short.SIZE | group.members().size());
             for (int member : group.members()) {
                 position = putInt(out, position, member);
             }
@@ -530,12 +539,13 @@ public final class ClusterState implements ClusterSummary {
         List<ShardGroup> groups = new ArrayList<>();
         for (int i = 0; i < groupCount; i++) {
             int groupId = in.getInt();
-            int members = in.getInt();
+            int members = Short.toUnsignedInt(in.getShort());
+            int nonVoters = in.getShort();
             List<Integer> nodes = new ArrayList<>();
             for (int j = 0; j < members; j++) {
                 nodes.add(in.getInt());
             }
-            groups.add(new ShardGroup(groupId, ShardGroup.NO_LEADER, nodes));
+            groups.add(new ShardGroup(groupId, ShardGroup.NO_LEADER, nodes, nonVoters));
         }
         short[] owners = new short[shardCount];
         long[] epochs = new long[shardCount];

@@ -5,6 +5,7 @@ import io.grape.shards.ShardTable;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.replicas.Layout;
 import io.grape.store.group.HostedGroups;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param groups the data groups, ordered by id
  * @param drains the nodes being drained, ordered by id
+ * @param layout how the data should be divided
  */
-public record ReplicaView(List<GroupReplicas> groups, List<Drain> drains) {
+public record ReplicaView(List<GroupReplicas> groups, List<Drain> drains, Layout layout) {
     public ReplicaView {
         groups = List.copyOf(groups);
         drains = List.copyOf(drains);

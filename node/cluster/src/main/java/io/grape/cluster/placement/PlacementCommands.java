@@ -9,6 +9,7 @@ import io.grape.codecs.sbe.RegisterNodeEncoder;
 import io.grape.codecs.sbe.ReplicaRole;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.replicas.Layout;
 import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.shards.table.NodeSpec;
 import io.grape.store.group.HostedGroups;
@@ -38,8 +39,7 @@ public final class PlacementCommands {
     public boolean assign(ReplicaPlanner.Assignment assignment, boolean pinned) {
         encodeFields(
                 PlacementAction.ASSIGN, pinned, assignment.groupId(), NO_NODE, NO_NODE, assignment.expectedIndex());
-        encodeNodes(assignment.nodes(), List.of(), ReplicaRole.WANTED);
-        return offer();
+        return offerWithTargets(assignment.nodes());
     }
 
     /** Sets a planned target, which takes effect only if the group's target still equals {@code expectedTarget}. */
@@ -52,10 +52,45 @@ public final class PlacementCommands {
         return offer();
     }
 
-    /** Reports the current membership of a group. */
-    public boolean report(int groupId, long configurationIndex, List<Integer> voters, List<Integer> learners) {
+    /** Sets the nodes that should hold a copy of a group without a vote. */
+    public boolean assignNonVoters(ReplicaPlanner.Assignment assignment) {
+        encodeFields(
+                PlacementAction.ASSIGN_NON_VOTERS,
+                false,
+                assignment.groupId(),
+                NO_NODE,
+                NO_NODE,
+                assignment.expectedIndex());
+        return offerWithTargets(assignment.nodes());
+    }
+
+    /** Records how the cluster divides its data. */
+    public boolean setLayout(Layout layout) {
+        PlacementAction action = switch (layout) {
+            case AUTOMATIC -> PlacementAction.USE_AUTOMATIC_LAYOUT;
+            case FULL_COPIES -> PlacementAction.USE_FULL_COPIES;
+            case PARTITIONED -> PlacementAction.USE_PARTITIONS;
+        };
+        encodeFields(action, false, HostedGroups.METADATA, NO_NODE, NO_NODE, 0);
+        return offerWithoutNodes();
+    }
+
+    /** Reports the current membership of a group. The non-voters are among the learners. */
+    public boolean report(
+            int groupId,
+            long configurationIndex,
+            List<Integer> voters,
+            List<Integer> learners,
+            List<Integer> nonVoters) {
         encodeFields(PlacementAction.REPORT, false, groupId, NO_NODE, NO_NODE, configurationIndex);
-        encodeNodes(voters, learners, ReplicaRole.VOTER);
+        PlacementCommandEncoder.NodesEncoder nodesEncoder = command.nodesCount(voters.size() + learners.size());
+        voters.forEach(node -> nodesEncoder.next().nodeId(node).role(ReplicaRole.VOTER));
+        for (int node : learners) {
+            nodesEncoder
+                    .next()
+                    .nodeId(node)
+                    .role(nonVoters.contains(node) ? ReplicaRole.NON_VOTER : ReplicaRole.LEARNER);
+        }
         return offer();
     }
 
@@ -80,8 +115,7 @@ public final class PlacementCommands {
                 drain.nodeId(),
                 drain.targetNodeId(),
                 0);
-        encodeNodes(List.of(), List.of(), ReplicaRole.WANTED);
-        return offer();
+        return offerWithoutNodes();
     }
 
     /** Cancels a drain, making the node eligible for replicas again. */
@@ -96,37 +130,32 @@ public final class PlacementCommands {
 
     private boolean endDrain(int nodeId, boolean onlyAutomatic) {
         encodeFields(PlacementAction.CANCEL_DRAIN, onlyAutomatic, HostedGroups.METADATA, nodeId, NO_NODE, 0);
-        encodeNodes(List.of(), List.of(), ReplicaRole.WANTED);
-        return offer();
+        return offerWithoutNodes();
     }
 
     /** Creates a group with the given home node. */
     public boolean createGroup(int groupId, int home, List<Integer> targetNodes) {
         encodeFields(PlacementAction.CREATE_GROUP, false, groupId, home, NO_NODE, 0);
-        encodeNodes(targetNodes, List.of(), ReplicaRole.WANTED);
-        return offer();
+        return offerWithTargets(targetNodes);
     }
 
     /** Makes a node the home of an existing group. */
     public boolean adoptGroup(int groupId, int home) {
         encodeFields(PlacementAction.ADOPT_GROUP, false, groupId, home, NO_NODE, 0);
-        encodeNodes(List.of(), List.of(), ReplicaRole.WANTED);
-        return offer();
+        return offerWithoutNodes();
     }
 
     /** Proposes {@code RETIRE_GROUP}, {@code RESUME_GROUP} or {@code PARK_GROUP}. */
     public boolean changePhase(PlacementAction action, int groupId) {
         encodeFields(action, false, groupId, NO_NODE, NO_NODE, 0);
-        encodeNodes(List.of(), List.of(), ReplicaRole.WANTED);
-        return offer();
+        return offerWithoutNodes();
     }
 
     /** Abandons a group that owns no shards, provided that its membership has not changed. */
     public boolean abandonGroup(GroupReplicas group) {
         encodeFields(
                 PlacementAction.ABANDON_GROUP, false, group.groupId(), NO_NODE, NO_NODE, group.configurationIndex());
-        encodeNodes(List.of(), List.of(), ReplicaRole.WANTED);
-        return offer();
+        return offerWithoutNodes();
     }
 
     private void encodeFields(PlacementAction action, boolean flag, int groupId, int nodeId, int toNodeId, long index) {
@@ -139,14 +168,14 @@ public final class PlacementCommands {
                 .configurationIndex(index);
     }
 
-    private void encodeNodes(List<Integer> nodeIds, List<Integer> learners, ReplicaRole role) {
-        PlacementCommandEncoder.NodesEncoder nodesEncoder = command.nodesCount(nodeIds.size() + learners.size());
-        for (int node : nodeIds) {
-            nodesEncoder.next().nodeId(node).role(role);
-        }
-        for (int node : learners) {
-            nodesEncoder.next().nodeId(node).role(ReplicaRole.LEARNER);
-        }
+    private boolean offerWithoutNodes() {
+        return offerWithTargets(List.of());
+    }
+
+    private boolean offerWithTargets(List<Integer> nodeIds) {
+        PlacementCommandEncoder.NodesEncoder nodesEncoder = command.nodesCount(nodeIds.size());
+        nodeIds.forEach(node -> nodesEncoder.next().nodeId(node).role(ReplicaRole.WANTED));
+        return offer();
     }
 
     private boolean offer() {

@@ -15,11 +15,14 @@ import io.grape.shards.rebalance.RebalanceRun;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.replicas.Layout;
 import io.grape.shards.replicas.ReplicaMove;
 import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.shards.replicas.ReplicaTable;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Plans replica placement and the set of data groups on the metadata leader. A joining node receives replicas and,
- * depending on the {@link GroupGrowth}, its own home group. A removed or drained node loses both. A node that stays
+ * depending on the {@link Layout} and the {@link GroupGrowth}, its own home group. A removed or drained node loses both. A node that stays
  * unreachable is drained automatically if other nodes can host its replicas.
  *
  * <p>The controller has no persistent state. Proposals are conditional on the state from which they were derived, so
@@ -66,8 +69,13 @@ public final class PlacementController implements Agent {
             long configurationIndex,
             long tableEpoch,
             NodeRegistry registry) {
-        static final PlanInputs NONE =
-                new PlanInputs(new ReplicaView(List.of(), List.of()), List.of(), List.of(), -1, -1, NodeRegistry.EMPTY);
+        static final PlanInputs NONE = new PlanInputs(
+                new ReplicaView(List.of(), List.of(), Layout.AUTOMATIC),
+                List.of(),
+                List.of(),
+                -1,
+                -1,
+                NodeRegistry.EMPTY);
     }
 
     /**
@@ -113,6 +121,9 @@ public final class PlacementController implements Agent {
 
     private int reconcile(long nowNs) {
         ReplicaView view = cluster.replicas();
+        if (view.layout() == Layout.FULL_COPIES && policy.growth() != GroupGrowth.MANUAL) {
+            return commands.setLayout(Layout.AUTOMATIC) ? 1 : 0;
+        }
         List<Integer> nodes = cluster.nodes();
         List<Integer> unreachable = policy.unassignableNodes(metadata, view, nodes, nowNs);
         PlanInputs inputs = new PlanInputs(
@@ -153,6 +164,9 @@ public final class PlacementController implements Agent {
 
     private int reconcile(ReplicaPlanner plan, ReplicaView view, List<Integer> nodes, long nowNs) {
         int work = 0;
+        for (ReplicaPlanner.Assignment assignment : plan.nextNonVoters(view.layout())) {
+            work += commands.assignNonVoters(assignment) ? 1 : 0;
+        }
         if (policy.growth() != GroupGrowth.FIXED) {
             work += retireGroups(view, nodes) + abandonGroups(view, nodes, nowNs);
             work += needsGroupPerNode(plan, view, nowNs) ? createGroup(plan, view) : rehomeOnlyGroup(plan, view);
@@ -164,16 +178,27 @@ public final class PlacementController implements Agent {
         return work;
     }
 
-    /** Retires groups whose home node was removed or drained, and parks them once they own no shards. */
+    /**
+     * Retires groups whose home node was removed or drained, and parks them once they own no shards. With full copies,
+     * all groups retire except the one with the most shards.
+     */
     private int retireGroups(ReplicaView view, List<Integer> nodes) {
         ShardTable table = cluster.table();
-        long serving = view.groups().stream()
+        List<Integer> servingIds = view.groups().stream()
                 .filter(group -> group.phase() == GroupPhase.SERVING)
-                .count();
+                .map(GroupReplicas::groupId)
+                .toList();
+        boolean isMerging = view.layout() == Layout.FULL_COPIES;
+        int survivorId = isMerging
+                ? Collections.max(servingIds, Comparator.comparingInt(table::shardCountOf))
+                : HostedGroups.METADATA;
+        int serving = servingIds.size();
         int work = 0;
         for (GroupReplicas group : view.groups()) {
-            boolean isHomeLeaving = !nodes.contains(group.homeNodeId()) || view.isDraining(group.homeNodeId());
-            PlacementAction action = nextAction(group, isHomeLeaving, serving, table);
+            boolean isUnwanted = isMerging
+                    ? group.groupId() != survivorId
+                    : !nodes.contains(group.homeNodeId()) || view.isDraining(group.homeNodeId());
+            PlacementAction action = nextAction(group, isUnwanted, serving, table);
             if (action != null) {
                 serving -= action == PlacementAction.RETIRE_GROUP ? 1 : 0;
                 work += commands.changePhase(action, group.groupId()) ? 1 : 0;
@@ -183,18 +208,18 @@ public final class PlacementController implements Agent {
     }
 
     private static @Nullable PlacementAction nextAction(
-            GroupReplicas group, boolean isHomeLeaving, long serving, ShardTable table) {
+            GroupReplicas group, boolean isUnwanted, int serving, ShardTable table) {
         return switch (group.phase()) {
-            case SERVING -> isHomeLeaving && serving > 1 ? PlacementAction.RETIRE_GROUP : null;
+            case SERVING -> isUnwanted && serving > 1 ? PlacementAction.RETIRE_GROUP : null;
             case RETIRING -> {
-                if (!isHomeLeaving) {
+                if (!isUnwanted) {
                     yield PlacementAction.RESUME_GROUP;
                 }
-                yield ownsShards(table, group.groupId()) ? null : PlacementAction.PARK_GROUP;
+                yield table.shardCountOf(group.groupId()) > 0 ? null : PlacementAction.PARK_GROUP;
             }
             // Wait for the first report. Until then it is unknown whether the group was bootstrapped, so its id could
             // not be reused safely.
-            case FORMING -> isHomeLeaving && group.isReported() ? PlacementAction.PARK_GROUP : null;
+            case FORMING -> isUnwanted && group.isReported() ? PlacementAction.PARK_GROUP : null;
             case PARKED, LOST -> null;
         };
     }
@@ -222,17 +247,11 @@ public final class PlacementController implements Agent {
         return work;
     }
 
-    private static boolean ownsShards(ShardTable table, int groupId) {
-        for (int shard = 0; shard < table.shardCount(); shard++) {
-            if (table.groupOf(shard) == groupId) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Only running nodes count, so that adding the replacement of a failed node does not divide the only group. */
     private boolean needsGroupPerNode(ReplicaPlanner plan, ReplicaView view, long nowNs) {
+        if (view.layout() != Layout.AUTOMATIC) {
+            return view.layout() == Layout.PARTITIONED;
+        }
         long groups = view.groups().stream()
                 .filter(group -> group.phase().isInTable())
                 .count();

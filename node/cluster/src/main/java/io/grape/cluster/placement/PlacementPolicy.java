@@ -72,7 +72,7 @@ public record PlacementPolicy(
         ReplicaView view = cluster.replicas();
         List<Integer> nodes = cluster.nodes();
         ReplicaPlanner plan = plan(view, nodes, unassignableNodes(metadata, view, nodes, nowNs), cluster.registry());
-        return new ReplicaView(plan.plannedGroups(), view.drains());
+        return new ReplicaView(plan.plannedGroups(view.layout()), view.drains(), view.layout());
     }
 
     /**

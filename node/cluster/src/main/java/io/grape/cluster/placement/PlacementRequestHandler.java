@@ -7,11 +7,13 @@ import io.grape.cluster.Proposer;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataMembershipReconciler;
 import io.grape.cluster.metadata.ReplicaView;
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ChangePlacementDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.PlacementOperation;
 import io.grape.codecs.sbe.PlacementReplyEncoder;
 import io.grape.codecs.sbe.ReplicaRole;
 import io.grape.platform.HotPath;
@@ -20,6 +22,7 @@ import io.grape.shards.ShardTable;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.replicas.Layout;
 import io.grape.shards.replicas.ReplicaMove;
 import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.shards.replicas.ReplicaTable;
@@ -152,6 +155,13 @@ public final class PlacementRequestHandler implements AdminRequests {
                 offered = rejection == null && commands.cancelDrain(from);
                 isApplied = applied -> !applied.isDraining(from);
             }
+            case PARTITION, UNPARTITION -> {
+                Layout layout =
+                        change.operation() == PlacementOperation.PARTITION ? Layout.PARTITIONED : Layout.FULL_COPIES;
+                rejection = validateLayout(layout);
+                offered = rejection == null && commands.setLayout(layout);
+                isApplied = applied -> applied.layout() == layout;
+            }
             default -> {
                 return ErrorCode.MALFORMED_MESSAGE;
             }
@@ -177,6 +187,23 @@ public final class PlacementRequestHandler implements AdminRequests {
         boolean isLeader = metadata.status().isLeader();
         return joins.completePending(isLeader, nowNs)
                 + (pending.isEmpty() ? 0 : pending.complete(cluster.replicas(), isLeader, nowNs));
+    }
+
+    private @Nullable String validateLayout(Layout layout) {
+        int version = metadata.state().featureVersion();
+        if (version < FeatureVersion.V5) {
+            return "changing the layout needs feature version " + FeatureVersion.V5 + ", but the cluster has activated "
+                    + version + "; start every member with release 0.5 or later, and try again";
+        }
+        if (policy.growth() == GroupGrowth.FIXED) {
+            return "cluster.groups fixes the number of data groups; restore a backup into a cluster without that setting";
+        }
+        if (layout == Layout.PARTITIONED || policy.growth() == GroupGrowth.MANUAL) {
+            return null;
+        }
+        String setting =
+                policy.growth() == GroupGrowth.PER_NODE ? "cluster.groups: per-node" : "cluster.auto-partition";
+        return "the setting " + setting + " would partition the cluster again; restart every node without it";
     }
 
     private static boolean isAssigned(ReplicaView view, ReplicaPlanner.Assignment assignment) {
@@ -261,12 +288,11 @@ public final class PlacementRequestHandler implements AdminRequests {
                     .nodeId(nodeId)
                     .isDraining(view.isDraining(nodeId) ? BooleanType.TRUE : BooleanType.FALSE);
         }
-        int[] shardCounts = shardCounts(view);
+        ShardTable table = cluster.table();
         PlacementReplyEncoder.GroupsEncoder groupsEncoder =
                 reply.groupsCount(view.groups().size());
         int replicas = metadataRoles.size();
-        for (int i = 0; i < shardCounts.length; i++) {
-            GroupReplicas group = view.groups().get(i);
+        for (GroupReplicas group : view.groups()) {
             replicas += roles(group).size();
             groupsEncoder
                     .next()
@@ -274,7 +300,7 @@ public final class PlacementRequestHandler implements AdminRequests {
                     .home(group.homeNodeId())
                     .phase((short) group.phase().code())
                     .isPinned(group.isPinned() ? BooleanType.TRUE : BooleanType.FALSE)
-                    .shards(shardCounts[i])
+                    .shards(table.shardCountOf(group.groupId()))
                     .configurationIndex(group.configurationIndex());
         }
         PlacementReplyEncoder.ReplicasEncoder replicasEncoder = reply.replicasCount(replicas);
@@ -289,28 +315,18 @@ public final class PlacementRequestHandler implements AdminRequests {
                 (nodeId, role) -> encoder.next().groupId(groupId).nodeId(nodeId).role(role));
     }
 
-    private int[] shardCounts(ReplicaView view) {
-        ShardTable table = cluster.table();
-        int[] shardCounts = new int[view.groups().size()];
-        for (int shard = 0; shard < table.shardCount(); shard++) {
-            for (int i = 0; i < shardCounts.length; i++) {
-                shardCounts[i] += view.groups().get(i).groupId() == table.groupOf(shard) ? 1 : 0;
-            }
-        }
-        return shardCounts;
-    }
-
     private static Map<Integer, ReplicaRole> roles(GroupReplicas group) {
-        TreeSet<Integer> nodeIds = new TreeSet<>(group.desiredVoters());
-        nodeIds.addAll(group.voters());
-        nodeIds.addAll(group.learners());
         Map<Integer, ReplicaRole> roles = new TreeMap<>();
-        for (int nodeId : nodeIds) {
-            boolean isVoter = group.voters().contains(nodeId);
-            ReplicaRole nonVoterRole = group.learners().contains(nodeId) ? ReplicaRole.LEARNER : ReplicaRole.WANTED;
-            ReplicaRole voterRole = group.desiredVoters().contains(nodeId) ? ReplicaRole.VOTER : ReplicaRole.LEAVING;
-            roles.put(nodeId, isVoter ? voterRole : nonVoterRole);
-        }
+        group.desiredVoters().forEach(node -> roles.put(node, ReplicaRole.WANTED));
+        group.desiredNonVoters().forEach(node -> roles.put(node, ReplicaRole.WANTED));
+        group.learners().forEach(node -> roles.put(node, ReplicaRole.LEARNER));
+        group.nonVoters().stream()
+                .filter(node -> !group.desiredVoters().contains(node))
+                .forEach(node ->
+                        roles.put(node, group.isAssignedTo(node) ? ReplicaRole.NON_VOTER : ReplicaRole.LEAVING));
+        group.voters()
+                .forEach(node -> roles.put(
+                        node, group.desiredVoters().contains(node) ? ReplicaRole.VOTER : ReplicaRole.LEAVING));
         return roles;
     }
 }

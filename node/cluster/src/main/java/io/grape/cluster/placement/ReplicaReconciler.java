@@ -203,9 +203,7 @@ public final class ReplicaReconciler implements Agent {
         if (!isStableLeader) {
             return false;
         }
-        if (group.configurationIndex() > placement.configurationIndex()) {
-            report(replica, nowNs);
-        }
+        report(replica, placement, nowNs);
         // Add no members until the metadata group has recorded the initial one, or the group could be bootstrapped
         // twice.
         return placement.isReported()
@@ -220,24 +218,38 @@ public final class ReplicaReconciler implements Agent {
                 && placement.formerTargets().isEmpty();
     }
 
-    private void report(Replica replica, long nowNs) {
+    /** A non-voter's catching up changes no membership, so it is reported under the same configuration index. */
+    private void report(Replica replica, GroupReplicas placement, long nowNs) {
         RaftGroup group = replica.group;
         long index = group.configurationIndex();
-        if (replica.reportedIndex == index && nowNs - replica.reportedNs < RETRY_INTERVAL_NS) {
-            return;
-        }
         Membership members = group.membership();
-        if (commands.report(group.config().groupId(), index, voters(members), learners(members))) {
+        List<Integer> nonVoters = learners(members).stream()
+                .filter(node -> placement.desiredNonVoters().contains(node) && hasCaughtUp(group, placement, node))
+                .toList();
+        boolean isNews =
+                index > placement.configurationIndex() || !placement.nonVoters().containsAll(nonVoters);
+        boolean isRetryTooEarly = replica.reportedIndex == index && nowNs - replica.reportedNs < RETRY_INTERVAL_NS;
+        if (isNews
+                && !isRetryTooEarly
+                && commands.report(placement.groupId(), index, voters(members), learners(members), nonVoters)) {
             replica.reportedIndex = index;
             replica.reportedNs = nowNs;
         }
     }
 
+    /** A non-voter stays listed through a brief lag, but not once a repair has emptied it. */
+    private static boolean hasCaughtUp(RaftGroup group, GroupReplicas placement, int nodeId) {
+        return group.isPromotable(nodeId)
+                || (placement.nonVoters().contains(nodeId)
+                        && group.matchIndex(nodeId) >= placement.configurationIndex());
+    }
+
     private boolean step(RaftGroup group, GroupReplicas placement, long nowNs) {
         GroupMembers members = members(group, nowNs);
-        ReplicaMove move = ReplicaMoveSelector.next(placement.groupId(), placement.desiredVoters(), members);
+        ReplicaMove move = ReplicaMoveSelector.next(
+                placement.groupId(), placement.desiredVoters(), placement.desiredNonVoters(), members);
         if (move == null) {
-            return confirmMembership(group, placement, nowNs);
+            return addNonVoter(group, placement, members, nowNs) || confirmMembership(group, placement, nowNs);
         }
         if (hosted.isQuarantined(placement.groupId(), move.to())) {
             // The node deletes its corrupt replica once it sees the report of its removal.
@@ -257,14 +269,26 @@ public final class ReplicaReconciler implements Agent {
         };
     }
 
+    private boolean addNonVoter(RaftGroup group, GroupReplicas placement, GroupMembers members, long nowNs) {
+        for (int node : placement.desiredNonVoters()) {
+            if (!members.learners().contains(node) && !hosted.isQuarantined(placement.groupId(), node)) {
+                var move = new ReplicaMove(placement.groupId(), ReplicaMove.NO_NODE, node);
+                return ReplicaMover.next(move, members, false) instanceof ReplicaStep.ChangeMembership addLearner
+                        && proposeChange(group, move, addLearner, nowNs);
+            }
+        }
+        return false;
+    }
+
     /**
      * The metadata group cannot tell whether a superseded assignment was acted on, so it reserves those nodes until
      * it receives a newer configuration index. If no change was started, committing the same membership again
      * releases them.
      */
     private static boolean confirmMembership(RaftGroup group, GroupReplicas placement, long nowNs) {
-        boolean needsConfirmation =
-                !placement.formerTargets().isEmpty() && group.configurationIndex() == placement.configurationIndex();
+        boolean needsConfirmation = !placement.formerTargets().isEmpty()
+                && group.configurationIndex() == placement.configurationIndex()
+                && placement.nonVoters().containsAll(placement.desiredNonVoters());
         return needsConfirmation
                 && group.changeMembership(group.membership(), placement.configurationIndex(), nowNs) > 0;
     }

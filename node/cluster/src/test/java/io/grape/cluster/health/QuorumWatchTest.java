@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 class QuorumWatchTest {
     private static final long SECOND_NS = 1_000_000_000;
     private static final List<Health.Group> GROUPS = List.of(
-            new Health.Group(1, List.of(0, 1, 2), 3, Health.Group.NO_LEADER),
-            new Health.Group(2, List.of(2, 3, 4), 3, Health.Group.UNKNOWN_LEADER),
-            new Health.Group(3, List.of(1, 2, 3), 3, Health.Group.UNKNOWN_LEADER));
+            new Health.Group(1, List.of(0, 1, 2), List.of(0, 1, 2), 3, Health.Group.NO_LEADER),
+            new Health.Group(2, List.of(2, 3, 4), List.of(2, 3, 4), 3, Health.Group.UNKNOWN_LEADER),
+            new Health.Group(3, List.of(1, 2, 3), List.of(1, 2, 3), 3, Health.Group.UNKNOWN_LEADER));
 
     private final QuorumWatch watch = new QuorumWatch(0);
 

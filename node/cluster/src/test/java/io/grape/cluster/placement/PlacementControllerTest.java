@@ -8,11 +8,13 @@ import io.grape.cluster.rebalance.RebalanceSettings;
 import io.grape.codecs.sbe.ReplicaRole;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.membership.Membership;
+import io.grape.shards.ShardGroup;
 import io.grape.shards.planner.PlannerLimits;
 import io.grape.shards.planner.UnitStats;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.replicas.Layout;
 import io.grape.shards.replicas.ReplicaPlanner;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -143,6 +145,78 @@ class PlacementControllerTest {
                     .hasSize(groups)
                     .doesNotContain(1);
         }
+    }
+
+    @Test
+    void joiningNodesTakeFullCopiesUntilTheClusterIsPartitionedAndAgainAfterwards() throws Exception {
+        try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, manual(0), true)) {
+            join(cluster, 4);
+            join(cluster, 5);
+            awaitFullCopies(cluster, 5);
+            assertThat(groups(cluster)).hasSize(1);
+            assertThat(cluster.voters(1)).containsExactlyInAnyOrder(1, 2, 3);
+
+            setLayout(cluster, Layout.PARTITIONED);
+            cluster.runUntil("shards in the last group", () -> shardCount(cluster, 5) > 0 && cluster.isSettled());
+            assertThat(groups(cluster))
+                    .allMatch(group ->
+                            group.voters().size() == 3 && group.learners().isEmpty());
+
+            setLayout(cluster, Layout.FULL_COPIES);
+            awaitFullCopies(cluster, 5);
+            cluster.assertMetadataConverges();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "4"})
+    void failedVoterOrNonVoterIsDrainedAndGetsACopyWhenItReturns(int failed) throws Exception {
+        try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, manual(2_000_000_000L), true)) {
+            join(cluster, 4);
+            awaitFullCopies(cluster, 4);
+
+            cluster.kill(failed);
+            cluster.runUntil(
+                    "the failed node to be empty", () -> replicaCount(cluster, failed) == 0 && cluster.isSettled());
+            assertThat(cluster.voters(1)).hasSize(3).doesNotContain(failed);
+
+            cluster.start(failed);
+            awaitFullCopies(cluster, 4);
+            assertThat(groups(cluster)).hasSize(1);
+        }
+    }
+
+    @Test
+    void clusterOfAnEarlierReleaseIsStillDividedByItsFourthNode() throws Exception {
+        try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, manual(0), true)) {
+            awaitFullCopies(cluster, 3);
+            setLayout(cluster, Layout.AUTOMATIC);
+            join(cluster, 4);
+            cluster.runUntil("a group per node", () -> hasServingGroups(cluster, 4));
+        }
+    }
+
+    private static void setLayout(PlacementCluster cluster, Layout layout) throws Exception {
+        ClusterState state = cluster.node(1).cluster();
+        cluster.proposeUntil(
+                "the layout " + layout, commands -> commands.setLayout(layout), () -> state.layout() == layout);
+    }
+
+    private static void awaitFullCopies(PlacementCluster cluster, int nodes) throws Exception {
+        cluster.runUntil(nodes + " full copies", () -> {
+            int leader = cluster.leader(0);
+            if (leader < 0 || !cluster.isSettled()) {
+                return false;
+            }
+            List<ShardGroup> listed = cluster.node(leader).cluster().table().groups();
+            return listed.size() == 2
+                    && listed.getLast().members().size() == nodes
+                    && listed.getLast().voters().size() == 3;
+        });
+    }
+
+    private static PlacementPolicy manual(long replaceAfterNs) {
+        return new PlacementPolicy(3, GroupGrowth.MANUAL, 6, replaceAfterNs, TIMEOUT_NS);
     }
 
     private static PlacementPolicy automatic(int replicas) {

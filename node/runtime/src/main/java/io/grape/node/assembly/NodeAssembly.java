@@ -49,6 +49,7 @@ import io.grape.server.ingress.ReadBarriers;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
+import io.grape.shards.health.Capacity;
 import io.grape.shards.health.Problem;
 import io.grape.store.capacity.NodeResources;
 import io.grape.store.group.HostedGroup;
@@ -358,8 +359,8 @@ public final class NodeAssembly {
         return new QueryWorker(queries, setup, context, newReplies());
     }
 
-    /** Creates the state of read handlers, which add the supplied problems to status replies. */
-    public QueryContext newQueryContext(Supplier<List<Problem>> problems) {
+    /** Creates the state of read handlers, which add the supplied problems and capacity to status replies. */
+    public QueryContext newQueryContext(Supplier<List<Problem>> problems, IntFunction<Capacity> capacity) {
         return new QueryContext(
                 settings.identity(),
                 groups,
@@ -368,6 +369,7 @@ public final class NodeAssembly {
                 MAX_REPLY_BYTES,
                 resultBudget,
                 problems,
+                capacity,
                 replicas.storage.purger(),
                 null);
     }

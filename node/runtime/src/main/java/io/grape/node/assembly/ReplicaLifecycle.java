@@ -82,7 +82,7 @@ public final class ReplicaLifecycle implements Agent {
     }
 
     /**
-     * Returns an assigned group in which this node has not been an up-to-date voter since it started or began a repair, or
+     * Returns an assigned group in which this node has not been an up-to-date replica since it started or began a repair, or
      * {@link #NONE}. Groups that are assigned after that point do not count. Thread-safe.
      */
     public int awaitedGroup() {
@@ -187,18 +187,20 @@ public final class ReplicaLifecycle implements Agent {
             int groupId = placement.groupId();
             if (replicas.layout.pipelineOf(groupId) == pipelineId
                     && placement.phase().isInTable()
-                    && placement.desiredVoters().contains(nodeId)
-                    && !(replicas.contains(groupId) && holdsData(replicas.get(groupId)))) {
+                    && placement.isAssignedTo(nodeId)
+                    && !(replicas.contains(groupId) && holdsData(replicas.get(groupId), placement))) {
                 return groupId;
             }
         }
         return NONE;
     }
 
-    private boolean holdsData(LocalReplicas.Replica replica) {
+    private boolean holdsData(LocalReplicas.Replica replica, GroupReplicas placement) {
         RaftGroup raft = replica.raft();
         return raft.isParticipating()
-                && raft.committedMembership().votesInEverySet(nodeId)
+                && (raft.committedMembership().votesInEverySet(nodeId)
+                        || (placement.nonVoters().contains(nodeId)
+                                && raft.committedMembership().isMember(nodeId)))
                 && replica.slot().appliedIndex() >= raft.configurationIndex()
                 && replicas.groups().isMember(replica.groupId());
     }

@@ -29,21 +29,21 @@ public record GroupSettings(
                 defaultValue = "0",
                 syntax = "integer or per-node",
                 onJoin = OnJoin.ASSIGNED,
-                description = "Number of data groups, fixed at bootstrap; 0 keeps one until the nodes outnumber "
-                        + "cluster.replicas, and then one per node; per-node gives every node one from the start")
+                description = "Number of data groups, fixed at bootstrap; 0 keeps one until the cluster is "
+                        + "partitioned, and then one per node; per-node gives every node one from the start")
         int groups,
 
         @Setting(
                 key = "cluster.initial-groups",
                 defaultValue = "0",
                 onJoin = OnJoin.ASSIGNED,
-                description = "Number of data groups at bootstrap, unless cluster.groups fixes it; 0 derives it from "
-                        + "the initial members. A cluster with several groups adds one for each node that has "
-                        + "none")
+                description =
+                        "Number of data groups at bootstrap, unless cluster.groups fixes it; 0 means one, or one "
+                                + "per initial member if they outnumber cluster.replicas. A cluster with several groups is partitioned")
         int initialGroups,
 
         PlacementSettings placement) {
-    /** Keeps one data group until the nodes outnumber the replicas, and then one per node. */
+    /** Keeps one data group until the cluster is partitioned, and then one per node. */
     public static final int AUTOMATIC = 0;
 
     /** Creates one data group per initial member, and another for each node that joins. */
@@ -91,7 +91,7 @@ public record GroupSettings(
     /** Returns when the cluster adds data groups. */
     public GroupGrowth growth() {
         return switch (groups) {
-            case AUTOMATIC -> GroupGrowth.AUTOMATIC;
+            case AUTOMATIC -> placement.autoPartition() ? GroupGrowth.AUTOMATIC : GroupGrowth.MANUAL;
             case ONE_PER_NODE -> GroupGrowth.PER_NODE;
             default -> GroupGrowth.FIXED;
         };

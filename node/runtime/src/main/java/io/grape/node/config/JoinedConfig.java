@@ -34,6 +34,8 @@ public final class JoinedConfig {
                         .put(setting.name(), YamlValues.toYaml(setting));
             }
         }
+        // A node that is rolled back to 0.4 would reject the key.
+        cluster.remove("auto-partition", false);
         cluster.put("members", YamlValues.members(members));
         if (!leader.groups().isFixed()) {
             // The default depends on cluster.replicas, which may differ from its value at bootstrap.

@@ -14,8 +14,8 @@ public record PlacementSettings(
                 min = 0,
                 max = ReplicaTable.MAX_VOTERS,
                 onJoin = OnJoin.COPIED,
-                description = "Replication factor, or the node count if that is smaller; 0 replicates to every node, "
-                        + "up to nine")
+                description = "Voting replicas of each data group, or the node count if that is smaller; 0 makes every "
+                        + "node vote, up to nine")
         int replicas,
 
         @Setting(
@@ -39,7 +39,16 @@ public record PlacementSettings(
                 defaultValue = "1",
                 syntax = "number",
                 description = "Relative capacity of this node, at most 100; replicas are assigned in proportion")
-        double weight) {
+        double weight,
+
+        @Setting(
+                key = "cluster.auto-partition",
+                defaultValue = "false",
+                onJoin = OnJoin.COPIED,
+                description =
+                        "Partition the cluster as soon as its nodes outnumber cluster.replicas, instead of giving "
+                                + "each a full copy")
+        boolean autoPartition) {
     /** Replicates every group to every node, up to nine replicas. */
     public static final int EVERY_NODE = 0;
 

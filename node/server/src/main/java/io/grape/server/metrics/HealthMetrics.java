@@ -2,6 +2,7 @@ package io.grape.server.metrics;
 
 import io.grape.shards.health.ClusterHealth;
 import io.grape.shards.health.Health;
+import io.grape.shards.health.Problem.Effect;
 import io.grape.shards.health.Problem.Kind;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -28,9 +29,15 @@ public record HealthMetrics(Supplier<Health> health) {
                 "grape_health_reasons", "Groups in the cluster that are not green, by reason.", "reason", sink -> {
                     Health current = health.get();
                     for (Kind kind : Kind.values()) {
-                        sink.put(kind.name().toLowerCase(Locale.ROOT), (double) current.groupsWith(kind));
+                        if (!kind.has(Effect.ADVICE)) {
+                            sink.put(kind.name().toLowerCase(Locale.ROOT), (double) current.groupsWith(kind));
+                        }
                     }
                 });
+        registrar.longGauge(
+                "grape_partitioning_advised",
+                "1 if the cluster keeps full copies and is outgrowing them, otherwise 0.",
+                () -> health.get().advice().isEmpty() ? 0 : 1);
         registrar.longGauge(
                 "grape_under_replicated_groups",
                 "Groups with a replica that is missing, unreachable or not replicating.",

@@ -122,8 +122,9 @@ public record AdminAction(long correlationId, Operation operation, String target
             }
             case CHANGE_PLACEMENT -> {
                 ChangePlacementDecoder change = request.decode(new ChangePlacementDecoder());
-                yield change.operation() + (change.groupId() > 0 ? " group " + change.groupId() + " from" : "")
-                        + " node " + change.fromNodeId()
+                yield change.operation()
+                        + (change.groupId() > 0 ? " group " + change.groupId() + " from" : "")
+                        + (change.fromNodeId() < 0 ? "" : " node " + change.fromNodeId())
                         + (change.toNodeId() < 0 ? "" : " to node " + change.toNodeId());
             }
             default -> request.has(RequestField.COLLECTION_ID) ? collection(request, catalog) : "";

@@ -135,6 +135,7 @@ public final class StatusPages {
             Health cluster = view.health();
             json.writeStringProperty("health", cluster.status().label());
             writeStringArray(json, "reasons", cluster.reasons());
+            writeStringArray(json, "advice", cluster.advice());
         }
         writeStringArray(json, "notReady", health.readinessFailures());
         json.writeNumberProperty("tableEpoch", view == null ? 0 : view.table().epoch());

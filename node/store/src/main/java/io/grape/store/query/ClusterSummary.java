@@ -1,5 +1,6 @@
 package io.grape.store.query;
 
+import io.grape.shards.replicas.Layout;
 import java.util.List;
 
 /** What status replies report from the state of the metadata group. Thread-safe. */
@@ -12,6 +13,9 @@ public interface ClusterSummary {
 
     /** Returns when the last backup succeeded, in milliseconds since the epoch, or 0. */
     long lastBackupMs();
+
+    /** Returns how the cluster divides its data. */
+    Layout layout();
 
     /** Returns the ids of the cluster's nodes. */
     List<Integer> nodes();

@@ -5,12 +5,14 @@ import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.shards.health.Capacity;
 import io.grape.shards.health.Problem;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.request.Rejections;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxReplyLength maximum reply size in bytes
  * @param resultBudget bounds the results that all handlers are building
  * @param problems supplies the health problems that the node observes
+ * @param capacity measures the stores of a data group, or of the node if given the metadata group
  * @param purger erases deleted data from the files of the node
  * @param helpers share the stages of a query, or null to run them in sequence
  */
@@ -35,6 +38,7 @@ public record QueryContext(
         int maxReplyLength,
         MemoryBudget resultBudget,
         Supplier<List<Problem>> problems,
+        IntFunction<Capacity> capacity,
         Purger purger,
         @Nullable LocalWorkers helpers) {
     /** Creates a context whose handlers together may build one reply of the maximum size. */
@@ -48,19 +52,21 @@ public record QueryContext(
                 maxReplyLength,
                 new MemoryBudget(maxReplyLength),
                 List::of,
+                _ -> Capacity.UNKNOWN,
                 Purger.NONE,
                 null);
     }
 
     /** Returns a copy with another maximum reply size, in bytes. */
     QueryContext withMaxReplyLength(int bytes) {
-        return new QueryContext(identity, groups, cluster, limits, bytes, resultBudget, problems, purger, helpers);
+        return new QueryContext(
+                identity, groups, cluster, limits, bytes, resultBudget, problems, capacity, purger, helpers);
     }
 
     /** Returns a copy whose queries may use idle processors. */
     public QueryContext withHelpers(@Nullable LocalWorkers workers) {
         return new QueryContext(
-                identity, groups, cluster, limits, maxReplyLength, resultBudget, problems, purger, workers);
+                identity, groups, cluster, limits, maxReplyLength, resultBudget, problems, capacity, purger, workers);
     }
 
     /**

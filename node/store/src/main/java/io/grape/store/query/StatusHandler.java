@@ -7,6 +7,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.StatusReplyEncoder;
 import io.grape.raft.pipeline.GroupStatus;
+import io.grape.shards.health.Capacity;
 import io.grape.shards.health.ProblemCodec;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
@@ -49,6 +50,7 @@ final class StatusHandler implements ReadHandler {
         boolean isScoped = replies.principal(request.sessionId()).isScoped();
         boolean showsProblems = !isScoped && group.groupId() == HostedGroups.METADATA;
         byte[] problems = ProblemCodec.encode(showsProblems ? context.problems().get() : List.of());
+        Capacity capacity = isScoped ? Capacity.UNKNOWN : context.capacity().apply(group.groupId());
         statusReply
                 .wrapAndApplyHeader(reply, 0, replyHeader)
                 .sessionId(request.sessionId())
@@ -70,6 +72,11 @@ final class StatusHandler implements ReadHandler {
                 .supportedFeatureVersion(identity.featureVersion())
                 .clusterUid(context.cluster().clusterUid())
                 .lastBackupMs(context.cluster().lastBackupMs())
+                .layout((short) context.cluster().layout().ordinal())
+                .diskBytes(capacity.diskBytes())
+                .diskLimitBytes(capacity.diskLimitBytes())
+                .memoryBytes(capacity.memoryBytes())
+                .memoryLimitBytes(capacity.memoryLimitBytes())
                 .syncPolicy(identity.syncPolicy())
                 .dataDirectory(isScoped ? "" : identity.dataDirectory())
                 .version(identity.version())

@@ -34,6 +34,7 @@ import io.grape.query.trace.RequestTracer;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
+import io.grape.shards.replicas.Layout;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.Collection;
@@ -272,6 +273,11 @@ class HiddenShardReadsTest {
         @Override
         public long clusterUid() {
             return 1;
+        }
+
+        @Override
+        public Layout layout() {
+            return Layout.AUTOMATIC;
         }
 
         @Override
