@@ -389,15 +389,11 @@ final class MessageDispatcher {
             leaderReads.failAll(out);
         }
         if (role != state.role) {
-            out.markRoleChanged();
             // A higher term alone keeps a candidate's deadline, because messages from non-leaders must not postpone an
             // election.
             if (state.role == Role.LEADER || role != Role.FOLLOWER || reason == RoleReason.ELECTION_LOST) {
                 state.resetElectionTimer(nowNs);
             }
-        }
-        if (leader != state.leaderNodeId) {
-            out.markLeaderChanged();
         }
         state.trace.roleChanged(role, term, leader, reason);
         state.role = role;

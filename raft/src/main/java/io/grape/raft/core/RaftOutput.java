@@ -23,8 +23,6 @@ public final class RaftOutput {
     private final HeartbeatBatch heartbeatResponses = new HeartbeatBatch();
     private final PeerFlowControl flowControl;
     private final boolean coalescesHeartbeats;
-    private boolean leaderChanged;
-    private boolean roleChanged;
     private boolean snapshotInstalled;
     private IdentityEvent identityEvent = IdentityEvent.NONE;
     private int identityEventGroupId;
@@ -72,16 +70,6 @@ public final class RaftOutput {
         return reads;
     }
 
-    /** Returns whether the known leader of any group changed. */
-    public boolean leaderChanged() {
-        return leaderChanged;
-    }
-
-    /** Returns whether the local role in any group changed. */
-    public boolean roleChanged() {
-        return roleChanged;
-    }
-
     /** Returns whether any group installed a snapshot. That group resumes applying entries after the snapshot index. */
     public boolean snapshotInstalled() {
         return snapshotInstalled;
@@ -110,8 +98,6 @@ public final class RaftOutput {
         heartbeats.clear();
         heartbeatResponses.clear();
         flowControl.clear();
-        leaderChanged = false;
-        roleChanged = false;
         snapshotInstalled = false;
         identityEvent = IdentityEvent.NONE;
     }
@@ -131,10 +117,6 @@ public final class RaftOutput {
         return coalescesHeartbeats;
     }
 
-    void markLeaderChanged() {
-        leaderChanged = true;
-    }
-
     void markSnapshotInstalled() {
         snapshotInstalled = true;
     }
@@ -151,9 +133,5 @@ public final class RaftOutput {
         identityEventGroupId = groupId;
         identityEventNodeId = nodeId;
         return true;
-    }
-
-    void markRoleChanged() {
-        roleChanged = true;
     }
 }

@@ -148,23 +148,6 @@ public record JournalConfig(
                 maxAmplification);
     }
 
-    /** Returns a copy with the given space amplification limit. */
-    public JournalConfig withMaxAmplification(int newMaxAmplification) {
-        return new JournalConfig(
-                directory,
-                nodeId,
-                pipelineId,
-                segmentBytes,
-                maxBatchBytes,
-                maxEntryBytes,
-                backEnd,
-                syncPolicy,
-                asyncSyncIntervalNs,
-                minFreeBytes,
-                salt,
-                newMaxAmplification);
-    }
-
     /** Returns the overhead of a single-entry batch: frame, record header, padding and one hard state. */
     private static int entryOverhead() {
         return RecordDescriptor.FRAME_OVERHEAD

@@ -1,7 +1,6 @@
 package io.grape.raft.pipeline;
 
 import com.lmax.disruptor.EventPoller;
-import com.lmax.disruptor.Sequence;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.MessageList;
 import io.grape.raft.core.RaftGroup;
@@ -84,28 +83,6 @@ public final class ConsensusAgent implements Agent {
     private int eventCount;
 
     /**
-     * Creates an agent for a single group.
-     *
-     * @param group the Raft group
-     * @param journal the journal; this agent takes ownership of its write side
-     * @param inbound source of events
-     * @param durablePosition supplies the journal position that is durable under the sync policy
-     * @param applied last index applied by the apply agent
-     * @param ports output sinks and clock
-     * @param config intervals and limits
-     */
-    public ConsensusAgent(
-            RaftGroup group,
-            Journal journal,
-            InboundRing inbound,
-            LongSupplier durablePosition,
-            Sequence applied,
-            PipelinePorts ports,
-            PipelineConfig config) {
-        this(GroupTable.of(journal, group, applied), journal, inbound, durablePosition, ports, config);
-    }
-
-    /**
      * @param groups the pipeline's groups
      * @param journal the journal that stores their logs; this agent takes ownership of its write side
      * @param inbound source of events
@@ -150,16 +127,6 @@ public final class ConsensusAgent implements Agent {
     /** Returns the groups. */
     public GroupTable groups() {
         return groups;
-    }
-
-    /** Returns the thread-safe status of the first group. A convenience for single-group pipelines. */
-    public GroupStatus status() {
-        return groups.at(0).status();
-    }
-
-    /** Returns the index up to which entries of the first group may be applied. */
-    public Sequence published() {
-        return groups.at(0).published();
     }
 
     /** Returns the control for transferring all leaderships before a clean shutdown. Thread-safe. */

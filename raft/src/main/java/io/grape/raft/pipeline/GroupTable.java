@@ -39,25 +39,12 @@ public final class GroupTable {
         this.config = config;
     }
 
-    /** Same as {@link #of(Journal, List)}, for a single group with a caller-supplied applied index. */
-    public static GroupTable of(Journal journal, RaftGroup group, Sequence applied) {
-        return of(journal, List.of(group), List.of(applied));
-    }
-
     /**
      * Assigns slots to the groups in list order.
      *
      * @param journal the journal that stores their logs
-     * @throws IllegalArgumentException if the list is empty or contains a duplicate group id
-     */
-    public static GroupTable of(Journal journal, List<RaftGroup> groups) {
-        return of(journal, groups, groups.stream().map(_ -> new Sequence(0)).toList());
-    }
-
-    /**
-     * Same as {@link #of(Journal, List)}, with caller-supplied applied indexes.
-     *
      * @param applied the applied index of each group, in list order
+     * @throws IllegalArgumentException if the list is empty or contains a duplicate group id
      */
     public static GroupTable of(Journal journal, List<RaftGroup> groups, List<Sequence> applied) {
         if (applied.size() != groups.size()) {

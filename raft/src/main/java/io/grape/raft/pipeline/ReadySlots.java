@@ -55,15 +55,4 @@ public final class ReadySlots {
         }
         return NONE;
     }
-
-    /** Returns the number of words. */
-    int wordCount() {
-        return words.length;
-    }
-
-    /** Clears and returns one word, in which bit {@code i} is slot {@code word * 64 + i}. Consumer only. */
-    @HotPath
-    long take(int word) {
-        return (long) WORDS.getOpaque(words, word) == 0 ? 0 : (long) WORDS.getAndSet(words, word, 0L);
-    }
 }

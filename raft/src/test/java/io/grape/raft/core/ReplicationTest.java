@@ -241,8 +241,6 @@ class ReplicationTest {
         leader.group.step(leader.buffer(), 0, leader.encodeAppend(1, 9, 0, 0, 0), leader.nowNs, leader.out);
         assertThat(leader.out.reads().failedCount()).isEqualTo(1);
         assertThat(leader.out.reads().failedToken(0)).isEqualTo(11);
-        assertThat(leader.out.leaderChanged()).isTrue();
-        assertThat(leader.out.roleChanged()).isTrue();
         assertThat(leader.group.readIndex(12, leader.nowNs, leader.out)).isFalse();
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class CorruptionScenario {
     private static final Path DIRECTORY = Path.of("virtual");
     private static final JournalConfig CONFIG =
-            Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
+            Journals.withLowAmplification(Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE));
     private static final int GROUPS = 3;
     private static final HardState INITIAL_STATE = new HardState(0, -1, 0);
     private static final int SEEDS = scaled(15);

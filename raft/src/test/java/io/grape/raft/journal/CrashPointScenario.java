@@ -151,7 +151,7 @@ class CrashPointScenario {
     }
 
     private JournalConfig config() {
-        return Journals.smallConfig(DIRECTORY, backEnd).withMaxAmplification(2);
+        return Journals.withLowAmplification(Journals.smallConfig(DIRECTORY, backEnd));
     }
 
     private void check(int number, Crash crash) {

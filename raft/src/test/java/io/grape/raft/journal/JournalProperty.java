@@ -62,7 +62,7 @@ class JournalProperty {
     @SeededTest(cases = 300)
     void recoversExactlyTheFlushedState(JournalBackEnd backEnd, @Range(max = 400) int stepCount, long seed) {
         VirtualFiles files = new VirtualFiles();
-        JournalConfig config = Journals.smallConfig(DIRECTORY, backEnd).withMaxAmplification(2);
+        JournalConfig config = Journals.withLowAmplification(Journals.smallConfig(DIRECTORY, backEnd));
         Map<Integer, Model> staged = models();
         Map<Integer, Model> flushed = models();
         Journal journal = Journal.open(config, files);

@@ -29,6 +29,23 @@ final class Journals {
                 .withMinFreeAndSalt(0, 77);
     }
 
+    /** Returns a configuration with a space amplification limit of 2. */
+    static JournalConfig withLowAmplification(JournalConfig base) {
+        return new JournalConfig(
+                base.directory(),
+                base.nodeId(),
+                base.pipelineId(),
+                base.segmentBytes(),
+                base.maxBatchBytes(),
+                base.maxEntryBytes(),
+                base.backEnd(),
+                base.syncPolicy(),
+                base.asyncSyncIntervalNs(),
+                base.minFreeBytes(),
+                base.salt(),
+                2);
+    }
+
     static Journal open(Path directory) {
         return Journal.open(smallConfig(directory, JournalBackEnd.WRITE));
     }

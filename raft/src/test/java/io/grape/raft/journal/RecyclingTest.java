@@ -80,8 +80,7 @@ class RecyclingTest {
     @Test
     void entriesOfAnIdleGroupAreCopiedForward() {
         VirtualFiles files = new VirtualFiles();
-        JournalConfig config =
-                Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
+        JournalConfig config = Journals.withLowAmplification(Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE));
         try (Journal journal = Journal.open(config, files)) {
             GroupLog idle = journal.group(1);
             write(journal, idle, 6);
@@ -138,8 +137,7 @@ class RecyclingTest {
     @Test
     void committedButUnappliedEntriesAreNotMoved() {
         VirtualFiles files = new VirtualFiles();
-        JournalConfig config =
-                Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
+        JournalConfig config = Journals.withLowAmplification(Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE));
         try (Journal journal = Journal.open(config, files)) {
             GroupLog idle = journal.group(1);
             append(idle, 1, 400);
@@ -170,8 +168,7 @@ class RecyclingTest {
     @Test
     void copyOfEntryReplacedInSameBatchIsIgnored() {
         VirtualFiles files = new VirtualFiles();
-        JournalConfig config =
-                Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
+        JournalConfig config = Journals.withLowAmplification(Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE));
         try (Journal journal = Journal.open(config, files)) {
             GroupLog idle = journal.group(1);
             append(idle, 1, 100);

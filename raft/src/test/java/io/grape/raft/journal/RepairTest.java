@@ -277,7 +277,7 @@ class RepairTest {
 
     @Test
     void corruptionOfCopiedEntriesPutsGroupUnderRepair() {
-        JournalConfig config = CONFIG.withMaxAmplification(2);
+        JournalConfig config = Journals.withLowAmplification(CONFIG);
         long copyBatchEnd = 0;
         try (Journal journal = Journal.openThreadless(config, files)) {
             GroupLog idle = journal.group(1);

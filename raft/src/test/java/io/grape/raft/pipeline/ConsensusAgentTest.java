@@ -48,8 +48,7 @@ class ConsensusAgentTest {
 
         runSteps(5, true);
         assertThat(node.appliedTexts).containsExactly("hello");
-        assertThat(node.consensus.status().commitIndex())
-                .isEqualTo(node.consensus.status().durableIndex());
+        assertThat(node.status().commitIndex()).isEqualTo(node.status().durableIndex());
     }
 
     @Test
@@ -108,20 +107,20 @@ class ConsensusAgentTest {
         start(3);
         PipelineNode leader = awaitLeader();
         runSteps(20, true);
-        long term = leader.consensus.status().term();
+        long term = leader.status().term();
         String large = "x".repeat(200_000);
         int proposed = 0;
         while (proposed < 40) {
             propose(leader, ++proposed, large);
             runSteps(100, false);
         }
-        assertThat(leader.consensus.status().isLeader()).isTrue();
+        assertThat(leader.status().isLeader()).isTrue();
         assertThat(leader.responses).contains("rejected " + proposed + " " + RequestSink.BACK_PRESSURE);
 
         runSteps(1_000, true);
         int accepted = proposed - leader.responses.size();
         for (PipelineNode node : nodes) {
-            assertThat(node.consensus.status().term()).isEqualTo(term);
+            assertThat(node.status().term()).isEqualTo(term);
             assertThat(node.appliedTexts.size()).isEqualTo(accepted);
         }
     }
@@ -182,10 +181,10 @@ class ConsensusAgentTest {
     void nothingCommitsWithoutSync() throws Exception {
         start(3);
         PipelineNode leader = awaitLeader();
-        long before = leader.consensus.status().commitIndex();
+        long before = leader.status().commitIndex();
         propose(leader, 1, "waits");
         runSteps(30, false);
-        assertThat(leader.consensus.status().commitIndex()).isEqualTo(before);
+        assertThat(leader.status().commitIndex()).isEqualTo(before);
         assertThat(leader.appliedTexts).isEmpty();
 
         runSteps(30, true);
@@ -231,7 +230,7 @@ class ConsensusAgentTest {
         PipelineNode leader = awaitLeader();
         propose(leader, 1, "w");
         runSteps(30, true);
-        long committed = leader.consensus.status().commitIndex();
+        long committed = leader.status().commitIndex();
         read(leader, 2, ReadConsistency.LINEARIZABLE, 0);
         runSteps(30, true);
         assertThat(leader.responses).containsExactly("ready r2 at " + committed);
@@ -370,8 +369,7 @@ class ConsensusAgentTest {
         for (int i = 0; i < 2_000; i++) {
             runSteps(1, true);
             for (PipelineNode node : nodes) {
-                if (node.isLeader()
-                        && node.applied.get() >= node.consensus.status().readyIndex()) {
+                if (node.isLeader() && node.applied.get() >= node.status().readyIndex()) {
                     return node;
                 }
             }

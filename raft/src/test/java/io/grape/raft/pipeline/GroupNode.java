@@ -1,5 +1,6 @@
 package io.grape.raft.pipeline;
 
+import com.lmax.disruptor.Sequence;
 import io.grape.codecs.FaultException;
 import io.grape.raft.core.RaftConfig;
 import io.grape.raft.core.RaftGroup;
@@ -14,6 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.NanoClock;
 
 /** A node that hosts many groups on one real journal and is stepped by the test. */
@@ -32,7 +35,7 @@ final class GroupNode implements AutoCloseable, RequestSink {
     final JournalSyncAgent syncAgent;
     final ConsensusAgent consensus;
     final GroupTable groups;
-    final ApplyAgent apply;
+    final Agent apply;
     final List<String> responses = new ArrayList<>();
     final long[] appliedCommands;
     final long[] appliedBytes;
@@ -75,7 +78,10 @@ final class GroupNode implements AutoCloseable, RequestSink {
                     identity.incarnation());
             raftGroups.add(new RaftGroup(config, log, log.hardState(), clock.nanoTime()));
         }
-        groups = GroupTable.of(journal, raftGroups);
+        groups = GroupTable.of(
+                journal,
+                raftGroups,
+                raftGroups.stream().map(_ -> new Sequence(0)).toList());
         consensus = new ConsensusAgent(
                 groups,
                 journal,
@@ -85,15 +91,18 @@ final class GroupNode implements AutoCloseable, RequestSink {
                 new PipelineConfig(MS, 500 * MS, 64, 256 << 10));
         appliedCommands = new long[groupCount];
         appliedBytes = new long[groupCount];
-        List<EntryApplier> appliers = new ArrayList<>();
+        List<Agent> appliers = new ArrayList<>();
         for (int slot = 0; slot < groupCount; slot++) {
             int groupSlot = slot;
-            appliers.add((index, type, payload, offset, length) -> {
+            EntryApplier applier = (index, type, payload, offset, length) -> {
                 appliedBytes[groupSlot] += length;
                 appliedCommands[groupSlot] += type == 1 ? 1 : 0;
-            });
+            };
+            GroupSlot group = groups.at(slot);
+            appliers.add(
+                    new ApplyAgent(group.log(), group.published(), group.applied(), applier, ApplyAgent.Budget.of(64)));
         }
-        apply = ApplyAgent.of(groups, appliers, 64);
+        apply = new CompositeAgent(appliers);
     }
 
     static int groupId(int slot) {

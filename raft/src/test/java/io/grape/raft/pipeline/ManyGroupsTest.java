@@ -157,30 +157,12 @@ class ManyGroupsTest {
     }
 
     @Test
-    void groupsAreAppliedRoundRobin() throws Exception {
-        GroupCluster singleNode = start(1, 2);
-        singleNode.awaitLeaders(1_000);
-        GroupNode node = singleNode.node(0);
-        for (int i = 0; i < 200; i++) {
-            singleNode.propose(0, 10);
-        }
-        singleNode.propose(1, 10);
-        node.consensus.doWork();
-        node.syncAgent.doWork();
-        node.consensus.doWork();
-        node.apply.doWork();
-        assertThat(node.appliedCommands).as("one batch of each").containsExactly(64, 1);
-        node.apply.doWork();
-        node.apply.doWork();
-        node.apply.doWork();
-        assertThat(node.appliedCommands).containsExactly(200, 1);
-    }
-
-    @Test
     void groupTableRejectsEmptyListAndDuplicateIds() {
         GroupNode node = start(1, 1).node(0);
-        assertThatThrownBy(() -> GroupTable.of(node.journal, List.of())).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> GroupTable.of(node.journal, List.of(node.groups.at(0).group, node.groups.at(0).group)))
+        assertThatThrownBy(() -> GroupTable.of(node.journal, List.of(), List.of()))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> node.groups.add(
+                        node.journal, node.groups.at(0).group, node.groups.at(0).applied()))
                 .hasMessageContaining("100");
     }
 

@@ -74,14 +74,17 @@ final class PipelineNode implements AutoCloseable, RequestSink, EntryApplier {
                 incarnation);
         RaftGroup group = new RaftGroup(config, log, log.hardState(), clock.nanoTime());
         consensus = new ConsensusAgent(
-                group,
+                GroupTable.of(journal, List.of(group), List.of(applied)),
                 journal,
                 inbound,
                 syncAgent::durablePosition,
-                applied,
                 new PipelinePorts(peers, this, clock),
                 new PipelineConfig(MS, 500 * MS, 64, 256 << 10));
-        apply = new ApplyAgent(log, consensus.published(), applied, this, ApplyAgent.Budget.of(64));
+        apply = new ApplyAgent(log, consensus.groups().at(0).published(), applied, this, ApplyAgent.Budget.of(64));
+    }
+
+    GroupStatus status() {
+        return consensus.groups().at(0).status();
     }
 
     /** Runs one duty cycle of every agent, optionally including the sync agent. */
@@ -94,7 +97,7 @@ final class PipelineNode implements AutoCloseable, RequestSink, EntryApplier {
     }
 
     boolean isLeader() {
-        return consensus.status().isLeader();
+        return status().isLeader();
     }
 
     @Override

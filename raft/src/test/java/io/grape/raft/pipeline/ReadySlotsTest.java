@@ -29,20 +29,6 @@ class ReadySlotsTest {
         assertThat(ready.takeFrom(0)).isEqualTo(ReadySlots.NONE);
     }
 
-    @Test
-    void takeReturnsAndClearsWholeWord() {
-        ReadySlots ready = new ReadySlots(SLOTS);
-        assertThat(ready.wordCount()).isEqualTo(3);
-        ready.add(0);
-        ready.add(63);
-        ready.add(63);
-        ready.add(129);
-        assertThat(ready.take(0)).isEqualTo(1L | 1L << 63);
-        assertThat(ready.take(0)).isZero();
-        assertThat(ready.take(1)).isZero();
-        assertThat(ready.take(2)).isEqualTo(2L);
-    }
-
     /** The consumer reads only the slots whose bits it cleared, and must still see the final index of every slot. */
     @Test
     void consumerMissesNoPublishedIndex() throws Exception {
@@ -67,11 +53,8 @@ class ReadySlotsTest {
         boolean finished = false;
         while (!finished) {
             finished = !publisher.isAlive();
-            for (int word = 0; word < ready.wordCount(); word++) {
-                for (long bits = ready.take(word); bits != 0; bits &= bits - 1) {
-                    int slot = word * Long.SIZE + Long.numberOfTrailingZeros(bits);
-                    seen[slot] = published[slot].get();
-                }
+            for (int slot = ready.takeFrom(0); slot != ReadySlots.NONE; slot = ready.takeFrom(slot + 1)) {
+                seen[slot] = published[slot].get();
             }
             Thread.onSpinWait();
         }

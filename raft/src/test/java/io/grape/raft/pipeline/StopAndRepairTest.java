@@ -57,8 +57,7 @@ class StopAndRepairTest {
         for (int i = 0; i < 2_000; i++) {
             runSteps(1);
             for (PipelineNode node : nodes) {
-                if (node.isLeader()
-                        && node.applied.get() >= node.consensus.status().readyIndex()) {
+                if (node.isLeader() && node.applied.get() >= node.status().readyIndex()) {
                     return node;
                 }
             }
@@ -86,7 +85,7 @@ class StopAndRepairTest {
         PipelineNode leader = startCluster();
         propose(leader, "before");
         runSteps(20);
-        long term = leader.consensus.status().term();
+        long term = leader.status().term();
         assertThat(leader.consensus.shutdownTransfer().isDone()).isFalse();
         leader.consensus.shutdownTransfer().request();
         long requestedAtNs = nowNs;
@@ -98,7 +97,7 @@ class StopAndRepairTest {
                 .as("the election timeout is at least 100 ms")
                 .isLessThan(50 * MS);
         assertThat(successor).isNotSameAs(leader);
-        assertThat(successor.consensus.status().term()).as("one election").isEqualTo(term + 1);
+        assertThat(successor.status().term()).as("one election").isEqualTo(term + 1);
         propose(successor, "after");
         runSteps(20);
         assertThat(leader.appliedTexts).containsExactly("before", "after");

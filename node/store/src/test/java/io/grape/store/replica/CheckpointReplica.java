@@ -14,6 +14,7 @@ import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.raft.pipeline.ApplyAgent;
 import io.grape.raft.pipeline.ConsensusAgent;
+import io.grape.raft.pipeline.GroupTable;
 import io.grape.raft.pipeline.InboundRing;
 import io.grape.raft.pipeline.JournalMaintenance;
 import io.grape.raft.pipeline.PipelineConfig;
@@ -136,16 +137,14 @@ public final class CheckpointReplica implements AutoCloseable {
                 (node, message, offset, length) -> replicaConfig.cluster().send(nodeId, node, message, offset, length),
                 new NoOpRequestSink(),
                 replicaConfig.cluster()::nowNs);
+        GroupTable table = GroupTable.of(journal, List.of(group), List.of(appliedIndex));
         ConsensusAgent consensus =
-                new ConsensusAgent(group, journal, inbound, this::sync, appliedIndex, ports, PipelineConfig.defaults());
+                new ConsensusAgent(table, journal, inbound, this::sync, ports, PipelineConfig.defaults());
         applyAgent = checkpoints.wrapApplyAgent(
                 new ApplyAgent(
-                        log, consensus.published(), appliedIndex, checkpoints.applier(), ApplyAgent.Budget.of(64)),
+                        log, table.at(0).published(), appliedIndex, checkpoints.applier(), ApplyAgent.Budget.of(64)),
                 appliedIndex);
-        pipeline = List.of(
-                consensus,
-                new JournalMaintenance(journal, log, appliedIndex),
-                checkpoints.newLogCompactionAgent(group));
+        pipeline = List.of(consensus, JournalMaintenance.of(journal, table), checkpoints.newLogCompactionAgent(group));
     }
 
     private static Journal openJournal(int nodeId, Config replicaConfig) {
