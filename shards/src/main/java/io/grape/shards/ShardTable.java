@@ -221,17 +221,6 @@ public final class ShardTable {
         return new ShardTable(epoch + 1, shardToGroup, shardEpochs, newGroups);
     }
 
-    /** Returns a table with a new leader hint and the same epoch. An unknown group is ignored. */
-    public ShardTable withLeader(int groupId, int nodeId) {
-        int slot = slotOf(groupId);
-        if (slot < 0 || groups[slot].leaderNodeId() == nodeId) {
-            return this;
-        }
-        ShardGroup[] newGroups = groups.clone();
-        newGroups[slot] = newGroups[slot].withLeader(nodeId);
-        return new ShardTable(epoch, shardToGroup, shardEpochs, List.of(newGroups));
-    }
-
     /** Returns a hash of the assignment of shards to groups, which is the same in every process. */
     public int ownersHash() {
         return Arrays.hashCode(shardToGroup);

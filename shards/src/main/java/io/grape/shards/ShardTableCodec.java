@@ -36,27 +36,6 @@ public final class ShardTableCodec {
         long commitIndex(int groupId);
     }
 
-    /** Like {@link #encode(ShardTable, long, Leaders, RouteReplyEncoder)}, using the table's leader hints. */
-    public static void encode(ShardTable table, long knownEpoch, RouteReplyEncoder reply) {
-        Leaders tableLeaders = new Leaders() {
-            @Override
-            public int nodeId(int groupId) {
-                return table.leaderOf(groupId);
-            }
-
-            @Override
-            public long term(int groupId) {
-                return 0;
-            }
-
-            @Override
-            public long commitIndex(int groupId) {
-                return 0;
-            }
-        };
-        encode(table, knownEpoch, null, tableLeaders, reply);
-    }
-
     /**
      * Encodes the leaders and, if the requester's table is stale, the router's current table. Sends a delta instead
      * of the full table when one is accepted, available and smaller.

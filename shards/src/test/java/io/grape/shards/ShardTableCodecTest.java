@@ -145,13 +145,17 @@ class ShardTableCodecTest {
     }
 
     private int encode(ShardTable table, long knownEpoch) {
-        ShardTableCodec.encode(table, knownEpoch, wrapEncoder());
+        ShardTableCodec.encode(table, knownEpoch, leadersOf(table), wrapEncoder());
         return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
     }
 
     private int encode(ShardRouter router, long knownEpoch, boolean acceptsDelta) {
-        ShardTable table = router.table();
-        ShardTableCodec.Leaders leaders = new ShardTableCodec.Leaders() {
+        ShardTableCodec.encode(router, knownEpoch, acceptsDelta, leadersOf(router.table()), wrapEncoder());
+        return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
+    }
+
+    private static ShardTableCodec.Leaders leadersOf(ShardTable table) {
+        return new ShardTableCodec.Leaders() {
             @Override
             public int nodeId(int groupId) {
                 return table.leaderOf(groupId);
@@ -167,8 +171,6 @@ class ShardTableCodecTest {
                 return 0;
             }
         };
-        ShardTableCodec.encode(router, knownEpoch, acceptsDelta, leaders, wrapEncoder());
-        return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
     }
 
     private RouteReplyDecoder wrapDecoder() {

@@ -48,13 +48,8 @@ class ShardTableTest {
     }
 
     @Test
-    void leaderHintDoesNotChangeEpoch() {
+    void unknownGroupHasNoLeader() {
         ShardTable table = ShardTable.of(4, FIRST);
-        assertThat(table.withLeader(0, 3).leaderOf(0)).isEqualTo(3);
-        assertThat(table.withLeader(0, 3).epoch()).isEqualTo(table.epoch());
-        assertThat(table.withLeader(0, 1)).isSameAs(table);
-        assertThat(table.withLeader(77, 3)).isSameAs(table);
-        assertThat(table.withLeader(-1, 3)).isSameAs(table);
         assertThat(table.leaderOf(77)).isEqualTo(ShardGroup.NO_LEADER);
     }
 
@@ -94,7 +89,7 @@ class ShardTableTest {
         ShardTable table = ShardTable.of(4, FIRST);
         assertThat(table).isEqualTo(ShardTable.of(4, FIRST)).hasSameHashCodeAs(ShardTable.of(4, FIRST));
         assertThat(table).isNotEqualTo(ShardTable.of(8, FIRST)).isNotEqualTo(table.withGroups(List.of(FIRST)));
-        assertThat(table).isNotEqualTo(table.withLeader(0, 2)).isNotEqualTo("a table");
+        assertThat(table).isNotEqualTo(ShardTable.of(4, FIRST.withLeader(2))).isNotEqualTo("a table");
         assertThat(table.toString()).contains("epoch=1").contains("shards=4");
     }
 

@@ -80,7 +80,6 @@ final class NodeSession {
     private long sessionId = NULL_SESSION_ID;
     private long connectCorrelationId;
     private int maxMessageLength;
-    private int maxBatchPoints;
     /** The connect deadline while CONNECTING, or the time of the next attempt while BACKING_OFF. */
     private long stateDeadlineNs;
 
@@ -227,7 +226,6 @@ final class NodeSession {
         sessionId = event.sessionId();
         nodeId = event.nodeId();
         maxMessageLength = event.maxMessageLength();
-        maxBatchPoints = event.maxBatchPoints();
         lastReceivedNs = nowNs;
         nextPingNs = nowNs + PING_INTERVAL_NS;
         portUnreachableCountAtOpen = link.portUnreachableCount();
@@ -401,9 +399,5 @@ final class NodeSession {
 
     int maxMessageLength() {
         return maxMessageLength;
-    }
-
-    int maxBatchPoints() {
-        return maxBatchPoints;
     }
 }

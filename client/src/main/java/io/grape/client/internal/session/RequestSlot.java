@@ -175,11 +175,6 @@ public final class RequestSlot {
         }
     }
 
-    /** Initializes the slot for a new request to the metadata group. */
-    void init(int requestLength, boolean write, int targetNode, ReplyHandler replyHandler, long requestDeadlineNs) {
-        init(requestLength, write, targetNode, LeaderCache.METADATA_GROUP, replyHandler, requestDeadlineNs);
-    }
-
     /** Initializes the slot for a new request, resetting its retry state. */
     void init(
             int requestLength,

@@ -139,7 +139,13 @@ class AllocationTest {
                     .putVectorName(network.reply, 0, 0)
                     .putVectors(network.reply, 0, 0)
                     .putPayloads(network.reply, 0, 0);
-            slot.init(upsert.limit(), true, RequestSlot.LEADER, counter, nowNs + 1_000_000_000);
+            slot.init(
+                    upsert.limit(),
+                    true,
+                    RequestSlot.LEADER,
+                    LeaderCache.METADATA_GROUP,
+                    counter,
+                    nowNs + 1_000_000_000);
             submissions.offer(slot);
             for (int cycle = 0; cycle < 4; cycle++) {
                 nowNs += 10_000;

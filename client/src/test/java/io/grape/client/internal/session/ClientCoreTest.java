@@ -88,7 +88,7 @@ class ClientCoreTest {
                 .putPayloads(new byte[0], 0, 0);
         SimulatedClient.Outcome outcome = new SimulatedClient.Outcome();
         outcome.onOutcome = () -> cluster.completedSequences.add(slot.sequence);
-        core.submit(slot, upsert.limit(), true, RequestSlot.LEADER, outcome, SECOND_NS);
+        core.submit(slot, upsert.limit(), true, RequestSlot.LEADER, LeaderCache.METADATA_GROUP, outcome, SECOND_NS);
         return outcome;
     }
 

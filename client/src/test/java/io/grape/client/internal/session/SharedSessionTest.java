@@ -244,7 +244,7 @@ class SharedSessionTest {
                 .wrapAndApplyHeader(slot.buffer(), 0, new MessageHeaderEncoder())
                 .limit();
         Outcome outcome = new Outcome();
-        core.submit(slot, length, true, RequestSlot.LEADER, outcome, 60 * SECOND_NS);
+        core.submit(slot, length, true, RequestSlot.LEADER, LeaderCache.METADATA_GROUP, outcome, 60 * SECOND_NS);
         return outcome;
     }
 
