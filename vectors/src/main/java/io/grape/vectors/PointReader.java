@@ -122,15 +122,6 @@ public final class PointReader implements AutoCloseable {
         } while (nextListRow >= firstUnlistedRow);
     }
 
-    /**
-     * Starts an iteration over a snapshot of all points. Each is returned exactly once, regardless of concurrent
-     * writes.
-     */
-    public void rewindToSnapshot() {
-        rewind();
-        holdSnapshot();
-    }
-
     /** Restricts the iteration that was just started to the latest snapshot, and returns its sequence number. */
     public long holdSnapshot() {
         snapshotSequence = view.begin().sequence();

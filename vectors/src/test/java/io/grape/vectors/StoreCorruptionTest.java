@@ -13,6 +13,7 @@ import io.grape.vectors.query.SearchParameters;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.segment.DenseVectors;
 import io.grape.vectors.segment.ImageVerifier;
+import io.grape.vectors.segment.MismatchHandler;
 import io.grape.vectors.segment.Scrubber;
 import io.grape.vectors.segment.StoreImage;
 import java.io.IOException;
@@ -78,7 +79,7 @@ class StoreCorruptionTest {
                 path,
                 () -> assertThat(readAll(store)).as("%s at %d", path, offset).isEqualTo(intact));
         boolean scrubFailed = fails(path, () -> new Scrubber(store.rows()).step(Long.MAX_VALUE));
-        try (ImageVerifier verifier = new ImageVerifier(image)) {
+        try (ImageVerifier verifier = new ImageVerifier(image, MismatchHandler.THROW)) {
             boolean imageFailed = fails(path, () -> verifier.verify(file, 0, (int) image.fileBytes(file)));
             assertThat(imageFailed).as("image of %s at %d", path, offset).isEqualTo(scrubFailed);
         }
@@ -114,7 +115,7 @@ class StoreCorruptionTest {
             StoreImage image = new StoreImage(directory, store.captureManifest(1));
             Path path = directory.resolve("payload-0");
             xor(path, 1_500, 1);
-            try (ImageVerifier verifier = new ImageVerifier(image)) {
+            try (ImageVerifier verifier = new ImageVerifier(image, MismatchHandler.THROW)) {
                 assertThat(fails(path, () -> verifier.verify(2, 0, 1_000))).isFalse();
                 assertThat(fails(path, () -> verifier.verify(2, 1_500, 1))).isTrue();
             }

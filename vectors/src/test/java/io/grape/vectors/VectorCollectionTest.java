@@ -170,10 +170,10 @@ class VectorCollectionTest {
                 config(directory, DIMENSION, Metric.EUCLIDEAN, 400_000),
                 new IndexConfig(true, 20, 1, _ -> new GraphConfig(DIMENSION, 1 << 12, 40, 16, 1)))) {
             fill(collection, 0, 60);
-            assertThat(collection.hasCapacityFor(100, 0)).isTrue();
+            assertThat(collection.points().hasCapacityFor(100, 0)).isTrue();
             assertThat(collection.buildWork(10)).isZero();
             assertThat(collection.stats().index()).isEqualTo(IndexState.OUT_OF_SPACE);
-            assertThat(collection.hasCapacityFor(100, 0)).isTrue();
+            assertThat(collection.points().hasCapacityFor(100, 0)).isTrue();
             fill(collection, 60, 160);
         }
     }
@@ -215,7 +215,7 @@ class VectorCollectionTest {
         }
         try (VectorCollection collection = VectorCollection.open(configWithLargeIdMap("tight", budget), index)) {
             fill(collection, 0, 60);
-            assertThat(collection.hasCapacityFor(200, 0)).isTrue();
+            assertThat(collection.points().hasCapacityFor(200, 0)).isTrue();
             collection.buildWork(1);
             fill(collection, 60, 260);
             assertThat(collection.stats().points().livePoints()).isEqualTo(260);
@@ -241,7 +241,7 @@ class VectorCollectionTest {
                 config(directory, DIMENSION, Metric.EUCLIDEAN, 1 << 18),
                 new IndexConfig(true, 20, 1 << 20, _ -> graph))) {
             int added = 0;
-            while (collection.hasCapacityFor(1, 0) && added < 5_000) {
+            while (collection.points().hasCapacityFor(1, 0) && added < 5_000) {
                 fill(collection, added, ++added);
                 while (collection.buildWork(50) > 0) {
                     assertThat(collection.stats().index()).isEqualTo(IndexState.BUILDING);

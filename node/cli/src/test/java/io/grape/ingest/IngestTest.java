@@ -450,7 +450,7 @@ class IngestTest {
     private FileIngest newIngest(GrapeClient writer, CollectionInfo collection, Path file, IngestCheckpoint from)
             throws IOException {
         Inputs inputs = Inputs.inspect(List.of(file), ReadOptions.DEFAULTS);
-        IngestPlan plan = new IngestPlan(inputs, inputs.numberFrom(0), 20);
+        IngestPlan plan = new IngestPlan(inputs, inputs.numberFrom(0), 20, rows -> rows);
         IngestSettings settings = new IngestSettings(
                 8,
                 Double.POSITIVE_INFINITY,

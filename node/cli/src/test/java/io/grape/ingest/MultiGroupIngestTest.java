@@ -110,7 +110,7 @@ class MultiGroupIngestTest {
 
     private static IngestResult run(long clientId, CollectionInfo collection, Inputs inputs, IngestCheckpoint from)
             throws IOException {
-        IngestPlan plan = new IngestPlan(inputs, inputs.numberFrom(0), 20);
+        IngestPlan plan = new IngestPlan(inputs, inputs.numberFrom(0), 20, rows -> rows);
         IngestLanes lanes = IngestLanes.of(client.shards().table());
         try (GrapeClient writer = GrapeClient.connect(
                 ClientConfig.builder().endpoint(endpoint).clientId(clientId).build())) {
@@ -229,7 +229,7 @@ class MultiGroupIngestTest {
         // With the stale lanes, some writes now span two groups.
         IngestCheckpoint initial = IngestCheckpoint.initial("f", 815).withLanes(staleLanes);
         Inputs inputs = Inputs.inspect(List.of(file), ReadOptions.DEFAULTS);
-        IngestPlan plan = new IngestPlan(inputs, inputs.numberFrom(0), 20);
+        IngestPlan plan = new IngestPlan(inputs, inputs.numberFrom(0), 20, rows -> rows);
         try (GrapeClient writer = GrapeClient.connect(
                 ClientConfig.builder().endpoint(endpoint).clientId(815).build())) {
             FileIngest staleIngest = new FileIngest(

@@ -20,10 +20,6 @@ import java.util.function.UnaryOperator;
  */
 record IngestPlan(Inputs inputs, Map<UUID, Long> firstIds, int maxBatchPoints, UnaryOperator<RowReader> embedding)
         implements RowPlan {
-    IngestPlan(Inputs inputs, Map<UUID, Long> firstIds, int maxBatchPoints) {
-        this(inputs, firstIds, maxBatchPoints, rows -> rows);
-    }
-
     @Override
     public RowReader open() {
         return embedding.apply(inputs.open(firstIds));

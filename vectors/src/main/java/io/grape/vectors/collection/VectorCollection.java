@@ -142,15 +142,6 @@ public final class VectorCollection implements AutoCloseable {
         return store.remove(idHigh, idLow);
     }
 
-    /**
-     * Returns whether the additional points and their graph nodes fit in the disk budget; see
-     * {@link PointStore#hasCapacityFor}.
-     */
-    @HotPath
-    public boolean hasCapacityFor(long points, long payloadBytes) {
-        return store.hasCapacityFor(points, payloadBytes);
-    }
-
     /** Stops or resumes the background building of the present columns' graphs. */
     public void setIndexingPaused(boolean isPaused) {
         for (ColumnIndex index : indexes) {

@@ -50,11 +50,6 @@ public final class FastScan {
         return (dimension + alignment - 1) / alignment * GROUP_MULTIPLE;
     }
 
-    /** Returns the size of a block. */
-    public static int blockBytes(int dimension) {
-        return groupCount(dimension) * GROUP_BYTES;
-    }
-
     /** Returns the index of the byte within each group that holds a row's nibble. */
     @HotPath
     public static int byteOfRow(int row) {
@@ -65,15 +60,6 @@ public final class FastScan {
     @HotPath
     public static int shiftOfRow(int row) {
         return row < BLOCK_ROWS / 2 ? 0 : GROUP_DIMENSIONS;
-    }
-
-    /** Sets one bit of a row's code. The block must have been zero-initialized. */
-    @HotPath
-    public static void setBit(MemorySegment blocks, long block, int row, int component) {
-        long position = block + (long) (component / GROUP_DIMENSIONS) * GROUP_BYTES + byteOfRow(row);
-        int bit = component % GROUP_DIMENSIONS + shiftOfRow(row);
-        int bits = blocks.get(ValueLayout.JAVA_BYTE, position) | 1 << bit;
-        blocks.set(ValueLayout.JAVA_BYTE, position, (byte) bits);
     }
 
     /**

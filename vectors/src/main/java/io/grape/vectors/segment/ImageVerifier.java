@@ -27,11 +27,6 @@ public final class ImageVerifier implements AutoCloseable {
         DAMAGED_VALUE
     }
 
-    /** Creates a verifier that throws at a damaged value. */
-    public ImageVerifier(StoreImage image) {
-        this(image, MismatchHandler.THROW);
-    }
-
     /** Creates a verifier, which maps the files when it is first used. */
     public ImageVerifier(StoreImage image, MismatchHandler onDamagedValue) {
         this.image = image;

@@ -6,6 +6,7 @@ import io.grape.platform.testing.Range;
 import io.grape.platform.testing.SeededTest;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.Random;
 
 /** Checks that the integer SIMD kernel matches the scalar reference exactly. */
@@ -23,12 +24,12 @@ class FastScanProperty {
         int groups = FastScan.groupCount(dimension);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment table = arena.allocate((long) groups * FastScan.GROUP_BYTES, 64);
-            MemorySegment blocks = arena.allocate((long) BLOCKS * FastScan.blockBytes(dimension), 64);
+            MemorySegment blocks = arena.allocate((long) BLOCKS * groups * FastScan.GROUP_BYTES, 64);
             for (int row = 0; row < exactSums.length; row++) {
                 for (int i = 0; i < dimension; i++) {
                     if (random.nextBoolean()) {
-                        long block = (long) (row / FastScan.BLOCK_ROWS) * FastScan.blockBytes(dimension);
-                        FastScan.setBit(blocks, block, row % FastScan.BLOCK_ROWS, i);
+                        long block = (long) (row / FastScan.BLOCK_ROWS) * groups * FastScan.GROUP_BYTES;
+                        setBit(blocks, block, row % FastScan.BLOCK_ROWS, i);
                         exactSums[row] += query[i];
                     }
                 }
@@ -46,5 +47,14 @@ class FastScanProperty {
                 assertThat(Math.abs(sum - exactSums[row])).isLessThanOrEqualTo(scale[0] * groups / 2.0 + 1e-2);
             }
         }
+    }
+
+    /** Sets one bit of a row's code. The block must have been zero-initialized. */
+    private static void setBit(MemorySegment blocks, long block, int row, int component) {
+        long position =
+                block + (long) (component / FastScan.GROUP_DIMENSIONS) * FastScan.GROUP_BYTES + FastScan.byteOfRow(row);
+        int bit = component % FastScan.GROUP_DIMENSIONS + FastScan.shiftOfRow(row);
+        int bits = blocks.get(ValueLayout.JAVA_BYTE, position) | 1 << bit;
+        blocks.set(ValueLayout.JAVA_BYTE, position, (byte) bits);
     }
 }

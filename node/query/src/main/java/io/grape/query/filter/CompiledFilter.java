@@ -93,11 +93,6 @@ public final class CompiledFilter {
         return fits ? index.type() : null;
     }
 
-    /** Returns whether a live row matches. */
-    public boolean test(StoreView view, int row) {
-        return test(view, row, WorkMeter.UNLIMITED);
-    }
-
     /** Returns the reader of the members that this filter tests. A caller that needs others too may require them. */
     public PayloadReader payloads() {
         return payloads;

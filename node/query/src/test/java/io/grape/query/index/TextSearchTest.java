@@ -15,6 +15,7 @@ import io.grape.query.filter.CompiledFilter;
 import io.grape.query.text.Bm25Embedder;
 import io.grape.query.text.TextAnalyzer;
 import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.text.Normalizer;
@@ -214,7 +215,7 @@ class TextSearchTest {
             int row = view.find(0, id);
             boolean isSelected =
                     fixture.search(searcher -> searcher.select(filter).test(row));
-            assertThat(CompiledFilter.compile(filter, fixture.schema).test(view, row))
+            assertThat(CompiledFilter.compile(filter, fixture.schema).test(view, row, WorkMeter.UNLIMITED))
                     .as("seed %d: %s", seed, filter)
                     .isEqualTo(isSelected);
             return isSelected;

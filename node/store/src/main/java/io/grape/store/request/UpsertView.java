@@ -1,7 +1,6 @@
 package io.grape.store.request;
 
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.platform.HotPath;
 import org.agrona.DirectBuffer;
@@ -85,11 +84,6 @@ public final class UpsertView {
         return payloads == payloadsLength;
     }
 
-    /** Returns the message's fixed fields. */
-    public UpsertDecoder fields() {
-        return decoder;
-    }
-
     /** Returns the buffer that contains the message. */
     public DirectBuffer buffer() {
         return buffer;
@@ -111,18 +105,6 @@ public final class UpsertView {
         return decoder.dimension();
     }
 
-    /** Returns the high 64 bits of a point's id. */
-    @HotPath
-    public long idHigh(int i) {
-        return buffer.getLong(elementOffset(i) + PointIdDecoder.highEncodingOffset(), PointIdDecoder.BYTE_ORDER);
-    }
-
-    /** Returns the low 64 bits of a point's id. */
-    @HotPath
-    public long idLow(int i) {
-        return buffer.getLong(elementOffset(i) + PointIdDecoder.lowEncodingOffset(), PointIdDecoder.BYTE_ORDER);
-    }
-
     /** Returns the length of a point's payload in bytes. */
     @HotPath
     public int payloadLength(int i) {
@@ -142,11 +124,6 @@ public final class UpsertView {
     @HotPath
     public int vectorOffset(int i) {
         return vectorsOffset + i * dimension() * Float.BYTES;
-    }
-
-    /** Returns the total length of all payloads in bytes. */
-    public int payloadsLength() {
-        return payloadsLength;
     }
 
     /** Returns the offset of the first payload in {@link #buffer()}. Payloads are contiguous. */

@@ -12,19 +12,14 @@ class UpsertViewTest {
     private final UpsertView view = new UpsertView();
 
     @Test
-    void readsIdsVectorsAndPayloads() {
+    void readsVectorsAndPayloads() {
         requests.upsert(5, 6, 4, 3, 98, true, new float[] {1, 2}, new float[] {3, 4}, new float[] {5, 6});
         view.wrap(requests.buffer(), 0);
         assertThat(view.count()).isEqualTo(3);
         assertThat(view.dimension()).isEqualTo(2);
-        assertThat(view.fields().clientId()).isEqualTo(5);
-        assertThat(view.fields().acknowledgedThrough()).isEqualTo(4);
         assertThat(view.isConsistent()).isTrue();
-        assertThat(view.idHigh(2)).isZero();
-        assertThat(view.idLow(2)).isEqualTo(100);
         assertThat(view.payloadLength(1)).isEqualTo(2);
         assertThat(view.payloadLength(2)).isEqualTo(3);
-        assertThat(view.payloadsLength()).isEqualTo(7);
         assertThat(view.buffer().getStringWithoutLengthAscii(view.payloadsOffset(), 7))
                 .isEqualTo("9899100");
         assertThat(view.buffer().getFloat(view.vectorOffset(2) + 4, ByteOrder.LITTLE_ENDIAN))
