@@ -243,9 +243,14 @@ public final class ClientCore implements AutoCloseable {
     }
 
     /**
-     * Submits a request for the given group.
+     * Submits a request for a group, transferring ownership of the slot to the polling thread.
      *
-     * @see #submit(RequestSlot, int, boolean, int, ReplyHandler, long)
+     * @param slot the slot that contains the encoded request
+     * @param length request length in bytes
+     * @param isWrite whether the request needs a client id and sequence number
+     * @param target a node id, or one of the targets that {@link RequestSlot} defines
+     * @param handler receives the outcome
+     * @param timeoutNs time until the request's deadline
      */
     @HotPath
     public void submit(
