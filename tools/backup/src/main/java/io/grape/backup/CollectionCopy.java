@@ -76,7 +76,8 @@ public record CollectionCopy(
                 pages = pages.map(page -> select(page, condition));
             }
             CollectionDefinition definition = pinned.definition().name(target).aliases(List.of());
-            return new Restorer(client, RETRIES).restore(definition, pages, progress);
+            return new Restorer(client, _ -> List.of(), "", false, false, BackupListener.NONE, RETRIES)
+                    .restore(definition, pages, progress);
         }
     }
 

@@ -54,11 +54,6 @@ final class Restorer {
         this(client, repository::read, "", false, mayOverwrite, listener, retries);
     }
 
-    /** Creates a restorer for pages of rows, which needs no stored ranges. */
-    Restorer(GrapeClient client, Retries retries) {
-        this(client, _ -> List.of(), "", false, false, BackupListener.NONE, retries);
-    }
-
     /**
      * @param runner unscoped restores with different runners do not drop each other's staging collections
      * @param isScoped whether to use the only temporary name that a scoped key has

@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Reads and transforms rows in id order. A patch holds the changed rows and a tombstone for each deleted one. */
@@ -20,10 +21,14 @@ final class Rows {
 
     /** Reads a range of ids. Each page after the first is read when the stream reaches it. */
     static Stream<RowTransfer.Page> pages(RowTransfer source, PointId from, PointId until, int bytes, Retries retries) {
+        Function<PointId, RowTransfer.Page> read = start -> retries.get(() -> source.read(start, until, bytes));
         return Stream.iterate(
-                retries.get(() -> source.read(from, until, bytes)),
-                Objects::nonNull,
-                page -> page.until().equals(until) ? null : retries.get(() -> source.read(page.until(), until, bytes)));
+                        Optional.of(read.apply(from)),
+                        Optional::isPresent,
+                        page -> page.map(RowTransfer.Page::until)
+                                .filter(next -> !next.equals(until))
+                                .map(read))
+                .map(Optional::orElseThrow);
     }
 
     /** Returns the patch that turns {@code base} into {@code current}. */
