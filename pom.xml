@@ -6,7 +6,7 @@
 
     <groupId>io.grape</groupId>
     <artifactId>grape</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
     <packaging>pom</packaging>
     <name>Grape</name>
     <description>A replicated, sharded vector store for the JVM</description>
@@ -43,7 +43,7 @@
     <properties>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <!-- A fixed timestamp makes the jars reproducible. -->
-        <project.build.outputTimestamp>2027-01-03T00:00:00Z</project.build.outputTimestamp>
+        <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
         <maven.compiler.release>25</maven.compiler.release>
         <maven.compiler.testRelease>25</maven.compiler.testRelease>
         <!-- The client and its dependencies run inside applications, which may use an older JDK. -->

@@ -6,7 +6,7 @@
     <parent>
         <groupId>io.grape</groupId>
         <artifactId>grape</artifactId>
-        <version>0.4.0</version>
+        <version>0.5.0</version>
     </parent>
     <artifactId>grape-raft</artifactId>
     <name>Grape raft</name>

@@ -6,7 +6,7 @@
     <parent>
         <groupId>io.grape</groupId>
         <artifactId>grape-tools</artifactId>
-        <version>0.4.0</version>
+        <version>0.5.0</version>
     </parent>
     <artifactId>grape-backup</artifactId>
     <name>Grape backup</name>
