@@ -3,6 +3,7 @@ package io.grape.query.text;
 import io.grape.model.PayloadPath;
 import io.grape.model.TextAnalysis;
 import io.grape.model.filter.Filter;
+import io.grape.model.schema.Bm25Tokens;
 import io.grape.platform.testing.GoldenFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,10 +26,11 @@ final class GoldenTokens {
 
     private GoldenTokens() {}
 
-    /** Writes the golden files for text indexes and conditions to the given paths. That for BM25 must never be recorded again. */
+    /** Writes the golden files for text indexes, conditions and the analyzers of 0.5.0 to the given paths. That for BM25 must never be recorded again. */
     public static void main(String[] paths) throws IOException {
         Files.write(Path.of(paths[0]), describe(TextAnalyzer::new));
         Files.write(Path.of(paths[1]), describeConditions());
+        Files.write(Path.of(paths[2]), describeVersion5());
     }
 
     /** Describes how conditions are split into words. Random texts sample the dictionary. */
@@ -52,6 +54,17 @@ final class GoldenTokens {
                             range[0],
                             range[1],
                             analyzer.conditionTokens(condition).hashCode()));
+        }
+        return lines;
+    }
+
+    /** Describes the analyzers that release 0.5.0 added: Qdrant's BM25 tokens, and the tokenizer for source code. */
+    static List<String> describeVersion5() throws IOException {
+        List<String> lines = new ArrayList<>(describe(options -> TextAnalyzer.forBm25(options, Bm25Tokens.QDRANT)));
+        TextAnalyzer code = new TextAnalyzer(TextAnalysis.DEFAULT.tokenizer(TextAnalysis.Tokenizer.CODE));
+        for (String text : List.of("parseHTTPResponse2(max_retry_count, a.b->c::utf8) // TODO", TEXT)) {
+            lines.add("CODE document: " + code.documentTokens(text));
+            lines.add("CODE query: " + code.queryTokens(text));
         }
         return lines;
     }

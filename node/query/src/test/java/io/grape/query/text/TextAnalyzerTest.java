@@ -98,6 +98,7 @@ class TextAnalyzerTest {
                 .containsExactlyElementsOf(GoldenFiles.lines("tokens-index.txt"));
         assertThat(GoldenTokens.describe(options -> TextAnalyzer.forBm25(options, Bm25Tokens.LEGACY)))
                 .containsExactlyElementsOf(GoldenFiles.lines("tokens-bm25.txt"));
+        assertThat(GoldenTokens.describeVersion5()).containsExactlyElementsOf(GoldenFiles.lines("tokens-5.txt"));
         assertThat(GoldenTokens.describeConditions())
                 .containsExactlyElementsOf(GoldenFiles.lines("tokens-conditions.txt"));
     }
