@@ -219,6 +219,14 @@ groups:
           summary: "No backup has succeeded in the last 26 hours"
           description: "Check the backup job, or schedule one."
           runbook: docs/how-to/backup.md#back-up-and-restore
+      - alert: GrapePartitioningAdvised
+        expr: max without (instance, pod) (grape_partitioning_advised) == 1
+        for: 1h
+        labels: { severity: info }
+        annotations:
+          summary: "The cluster is outgrowing its full copies"
+          description: "grape status names the nodes. Enlarge them, or add nodes and partition the cluster."
+          runbook: docs/how-to/scale.md#partition-a-cluster
       - alert: GrapeRepliesDropped
         expr: rate(grape_replies_dropped_total[5m]) > 10
         for: 5m

@@ -11,7 +11,7 @@ node:
 cluster:
   # The initial members and their UDP endpoints. Use the same list on every node.
   # Three members tolerate the failure of one. An endpoint beyond loopback requires API keys and TLS.
-  # Up to three members share one data group; larger clusters have one per node.
+  # With more than three, also set "initial-groups: 1", or the cluster starts partitioned.
   members:
     - { id: 0, endpoint: "localhost:9410" }
 

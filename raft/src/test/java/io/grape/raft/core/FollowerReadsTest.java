@@ -68,6 +68,17 @@ class FollowerReadsTest {
     }
 
     @Test
+    void learnerIsAnsweredOnlyOnceAMajorityOfTheVotersHasConfirmedTheLeader() {
+        TestReplica leader = leaderWithCommit(3);
+        leader.group.changeMembership(Membership.of(List.of(0, 1, 2), List.of(3)), leader.nowNs);
+        leader.endBatch();
+
+        assertThat(leader.readRequest(3, leader.group.term(), 7, 1)).noneMatch(ReadResponse.class::isInstance);
+        assertThat(acknowledgeRound(leader, 3)).noneMatch(ReadResponse.class::isInstance);
+        assertThat(acknowledgeRound(leader, 1)).anyMatch(ReadResponse.class::isInstance);
+    }
+
+    @Test
     void responseToAnEarlierTermConfirmsNoNewRead() {
         long old = read(follower, 1);
         follower.readResponse(1, old, 2);

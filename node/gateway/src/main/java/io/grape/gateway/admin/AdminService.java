@@ -64,7 +64,8 @@ public final class AdminService {
                         .map(group -> ClusterState.Group.of(status, group))
                         .toList(),
                 status.atomicity(),
-                status.lastBackup().map(Instant::toString).orElse(""));
+                status.lastBackup().map(Instant::toString).orElse(""),
+                status.advice());
     }
 
     /** Returns the members of {@link #cluster}. */

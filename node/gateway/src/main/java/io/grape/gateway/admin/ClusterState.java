@@ -18,6 +18,7 @@ import java.util.List;
  * @param groups groups in ascending id order, starting with the metadata group
  * @param atomicity explains which writes are atomic with these groups
  * @param lastBackup when the last backup succeeded, in the format of RFC 3339, or empty
+ * @param advice what an operator should do before it becomes a problem
  */
 public record ClusterState(
         int nodeId,
@@ -29,7 +30,8 @@ public record ClusterState(
         List<Member> members,
         List<Group> groups,
         String atomicity,
-        String lastBackup) {
+        String lastBackup,
+        List<String> advice) {
     /**
      * A node of the cluster.
      *

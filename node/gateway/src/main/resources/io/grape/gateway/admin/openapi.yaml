@@ -291,6 +291,7 @@ components:
         groups: {type: array, items: {$ref: '#/components/schemas/Group'}}
         atomicity: {type: string, description: Explains which writes are atomic with these groups}
         last_backup: {type: string, description: When the last backup succeeded (RFC 3339); empty if none has}
+        advice: {type: array, items: {type: string}, description: What an operator should do before it becomes a problem}
     Member:
       type: object
       properties:

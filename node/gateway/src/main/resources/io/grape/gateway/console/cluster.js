@@ -25,6 +25,10 @@ function reasonList({ health, reasons }) {
     && h(`ul.notice.${health}`, { ariaLabel: 'Health reasons' }, reasons.map((reason) => h('li', {}, reason)));
 }
 
+function adviceList({ advice = [] }) {
+  return advice.length > 0 && h('ul.notice.yellow', { ariaLabel: 'Advice' }, advice.map((text) => h('li', {}, text)));
+}
+
 function capacity(nodeId, metrics) {
   const size = (series) => {
     const value = gauge(metrics, series);
@@ -78,7 +82,7 @@ export function clusterPage(signal) {
   async function refresh() {
     const cluster = await get('/grape/v1/cluster', signal);
     patch(source, `Connected to node ${cluster.node_id}`);
-    patch(overview, summary(cluster), reasonList(cluster), welcome(cluster));
+    patch(overview, summary(cluster), reasonList(cluster), adviceList(cluster), welcome(cluster));
     patch(nodes, nodeTable(cluster.members));
     patch(groups, groupTable(cluster.groups), h('p', {}, muted(cluster.atomicity)));
     const metrics = await fetchText('GET', '/metrics', undefined, signal);
