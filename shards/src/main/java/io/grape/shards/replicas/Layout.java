@@ -1,21 +1,37 @@
 package io.grape.shards.replicas;
 
-/** How a cluster divides its data among its nodes. The ordinals are stored on disk and sent in status replies. */
+import java.util.Arrays;
+
+/** How a cluster divides its data among its nodes. */
 public enum Layout {
     /** The settings decide when data groups are added. This is the layout of clusters created before 0.5. */
-    AUTOMATIC,
+    AUTOMATIC(0),
 
     /**
      * One data group has a replica on every node, up to {@link ReplicaTable#MAX_VOTERS}. Replicas beyond the replication
      * factor serve reads, but do not vote.
      */
-    FULL_COPIES,
+    FULL_COPIES(1),
 
     /** Every node is the home of a data group, and each group has as many replicas as the replication factor. */
-    PARTITIONED;
+    PARTITIONED(2);
 
-    /** Returns the layout with an ordinal, or {@link #AUTOMATIC} for the null value that an older node implies. */
-    public static Layout of(int ordinal) {
-        return ordinal >= 0 && ordinal < values().length ? values()[ordinal] : AUTOMATIC;
+    private final int code;
+
+    Layout(int code) {
+        this.code = code;
+    }
+
+    /** Returns the code used on disk and in the wire protocol. */
+    public int code() {
+        return code;
+    }
+
+    /** Returns the layout for a code, or {@link #AUTOMATIC} for the null value that an older node implies. */
+    public static Layout of(int code) {
+        return Arrays.stream(values())
+                .filter(layout -> layout.code == code)
+                .findAny()
+                .orElse(AUTOMATIC);
     }
 }

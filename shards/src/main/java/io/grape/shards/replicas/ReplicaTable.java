@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *                        desiredVoters, voters, learners and formerTargets, each as int count and int node ids
  *      +     4  drains   number of drains, which follow in ascending node id order
  *      +    12  drain    int nodeId, int targetNodeId, int automatic
- *      +     4  layout   since v3: ordinal of the Layout
+ *      +     4  layout   since v3: code of the Layout
  *      +     *  copies   since v3: per group, desiredNonVoters and nonVoters
  * </pre>
  *
@@ -323,7 +323,7 @@ public final class ReplicaTable {
             out.putInt(drain.nodeId()).putInt(drain.targetNodeId()).putInt(drain.isAutomatic() ? 1 : 0);
         }
         if (hasLayout) {
-            out.putInt(layout.ordinal());
+            out.putInt(layout.code());
             groups.values()
                     .forEach(group -> out.putNodes(group.desiredNonVoters()).putNodes(group.nonVoters()));
         }

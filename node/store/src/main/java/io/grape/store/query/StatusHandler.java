@@ -72,7 +72,7 @@ final class StatusHandler implements ReadHandler {
                 .supportedFeatureVersion(identity.featureVersion())
                 .clusterUid(context.cluster().clusterUid())
                 .lastBackupMs(context.cluster().lastBackupMs())
-                .layout((short) context.cluster().layout().ordinal())
+                .layout((short) context.cluster().layout().code())
                 .diskBytes(capacity.diskBytes())
                 .diskLimitBytes(capacity.diskLimitBytes())
                 .memoryBytes(capacity.memoryBytes())
