@@ -183,7 +183,7 @@ public final class CollectionBinding {
 
     /** Checks an update against the cached schema, without sending it. Blocks. */
     public void checkUpdate(RequestRouter router, List<Update> operations, SourceRequest source) {
-        var _ = prepare(
+        var unused = prepare(
                 router, cached, KeyedWrites.resolveFallbacks(operations, key -> hasShardKey(router, key)), source);
     }
 
