@@ -16,6 +16,7 @@ import io.grape.simulation.linearizability.history.Call;
 import io.grape.simulation.linearizability.history.HistoryRecorder;
 import io.grape.simulation.linearizability.history.Outcome;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -29,6 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * A chaos test client. It runs upserts, compare-and-sets, deletes and reads on a few contended points and records
@@ -100,11 +102,12 @@ final class ChaosClient implements Runnable {
             for (long key = 1; key <= MAX_KEYS; key++) {
                 contended.add(table.shardOf(collectionId, 0, key));
             }
-            for (int shard = 0; shard < table.shardCount() && ledgerShards.size() < LEDGER_SHARDS; shard++) {
-                if (!contended.contains(shard)) {
-                    ledgerShards.add(shard);
-                }
-            }
+            // A cluster with few shards has none without a contended key.
+            IntStream.range(0, table.shardCount())
+                    .boxed()
+                    .sorted(Comparator.comparing(contended::contains))
+                    .limit(LEDGER_SHARDS)
+                    .forEach(ledgerShards::add);
         }
 
         /** Returns a value that no other write stores. */

@@ -22,10 +22,10 @@ class FaultScriptTest {
                             new SplittableRandom(seed),
                             new MigrationScriptGenerator.Params(4, List.of(1, 7), 3, 16, 2_000))
                     .generate());
-            faults.addAll(new PlacementScriptGenerator(
-                            new SplittableRandom(seed),
-                            new PlacementScriptGenerator.Params(3, 2, 1, 2, 1, 3, 12, 2_000))
-                    .generate());
+            var placement = new PlacementScriptGenerator(
+                    new SplittableRandom(seed), new PlacementScriptGenerator.Params(3, 2, 1, 2, 1, 3, 12, 2_000));
+            faults.addAll(placement.generate());
+            faults.addAll(placement.generateLayoutChanges(2, 16));
             FaultScript script = new FaultScript(faults);
             assertThat(FaultScript.parse(script.toString())).isEqualTo(script);
             script.faults().forEach(timed -> faultTypes.add(timed.fault().getClass()));

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
 /** An external process that writes its output to a file. It is stopped on {@link #close} or when this JVM shuts down. */
@@ -21,13 +22,22 @@ public final class Subprocess implements AutoCloseable {
     private final String name;
     private final Process process;
     private final Path log;
-    private final ShutdownHook hook;
+    private final @Nullable ShutdownHook hook;
 
     private Subprocess(String name, Process process, Path log) {
         this.name = name;
         this.process = process;
         this.log = log;
-        this.hook = ShutdownHook.add("stop-subprocess", process::destroyForcibly);
+        this.hook = stopAtExit(process);
+    }
+
+    /** Returns null during shutdown, when other hooks run commands to clean up. */
+    private static @Nullable ShutdownHook stopAtExit(Process process) {
+        try {
+            return ShutdownHook.add("stop-subprocess", process::destroyForcibly);
+        } catch (IllegalStateException _) {
+            return null;
+        }
     }
 
     /** Starts a command whose standard output and error go to {@code log}. */
@@ -117,7 +127,7 @@ public final class Subprocess implements AutoCloseable {
         if (!exitsWithin(STOP_TIMEOUT)) {
             process.destroyForcibly();
         }
-        hook.close();
+        CloseHelper.close(hook);
     }
 
     /** Returns a program in a directory or, if that is null, on the PATH. Returns null if the PATH lacks it. */

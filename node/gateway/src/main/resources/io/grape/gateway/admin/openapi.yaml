@@ -337,6 +337,7 @@ components:
         group_id: {type: integer}
         leader_node_id: {type: integer, description: Last known leader or -1}
         members: {type: array, items: {type: integer}}
+        non_voter_count: {type: integer, description: Number of the last members that serve reads but do not vote}
     Shard:
       type: object
       properties:
