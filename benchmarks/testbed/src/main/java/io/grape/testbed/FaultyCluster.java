@@ -32,7 +32,7 @@ public final class FaultyCluster implements AutoCloseable {
     public static final int FULL_COPIES = -1;
 
     /** Few enough that a change of the layout can finish between faults. */
-    private static final int FULL_COPIES_SHARDS = 64;
+    private static final int FULL_COPIES_SHARDS = 16;
 
     /** JVM options for frequently restarted processes: a small heap and C1 compilation only. */
     public static final List<String> FAST_START_JVM_OPTIONS =
