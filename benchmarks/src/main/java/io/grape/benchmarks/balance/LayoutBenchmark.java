@@ -43,7 +43,7 @@ public final class LayoutBenchmark extends ClusterBenchmark {
     private static final int FIRST_NODES = 3;
     private static final int DIMENSION = 100;
     private static final int QUERIES = 1_009;
-    private static final int CONCURRENCY = 32;
+    private static final int SEARCHES_PER_NODE = 16;
     private static final int WRITES_PER_SECOND = 200;
 
     /** The number of shards affects only how long the changes take. */
@@ -85,7 +85,7 @@ public final class LayoutBenchmark extends ClusterBenchmark {
                 .metadata("points", points + " of " + DIMENSION + " dimensions, synthetic; 3 voters per group")
                 .metadata(
                         "searches",
-                        "linearizable, with payloads, " + CONCURRENCY + " in flight, " + seconds
+                        "linearizable, with payloads, " + SEARCHES_PER_NODE + " in flight per node, " + seconds
                                 + " s; CPU includes background work")
                 .metadata("commits", WRITES_PER_SECOND + " upserts of one point per second, without searches");
         try (BenchCluster cluster = BenchCluster.ofNodes(FIRST_NODES)
@@ -154,8 +154,9 @@ public final class LayoutBenchmark extends ClusterBenchmark {
         List<QueryRequest> queries = IntStream.rangeClosed(1, QUERIES)
                 .mapToObj(query -> Points.nearest(vector(-query)))
                 .toList();
-        Load searches =
-                Load.closed(CONCURRENCY, number -> searched.api().queryAsync(queries.get((int) (number % QUERIES))));
+        Load searches = Load.closed(
+                SEARCHES_PER_NODE * cluster.pids().size(),
+                number -> searched.api().queryAsync(queries.get((int) (number % QUERIES))));
         Load writes = written.overwrites(WRITES_PER_SECOND, QUERIES);
         BackgroundTask<Outcome> warmingWrites = writes.start();
         searches.run(warmUps * warmUpSeconds);

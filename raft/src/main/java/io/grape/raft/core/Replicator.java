@@ -35,12 +35,14 @@ final class Replicator {
             return;
         }
         coalesceHeartbeats = out.coalescesHeartbeats();
-        boolean newReadRound = state.reads.maybeStartRound();
+        boolean hasStartedRound = state.reads.maybeStartRound();
         for (int i = 0; i < state.peers.count(); i++) {
             Progress peer = state.peers.peer(i);
             if (!peer.slowStart().isFinished() && state.membership().isVoter(peer.nodeId())) {
                 peer.slowStart().finish();
             }
+            // A learner's response confirms no read.
+            boolean newReadRound = hasStartedRound && state.membership().isVoter(peer.nodeId());
             if (peer.state() == ProgressState.REPLICATE) {
                 replicatePipelined(peer, newReadRound, nowNs, out);
             } else if (peer.state() == ProgressState.PROBE) {
