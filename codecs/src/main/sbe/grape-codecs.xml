@@ -1336,6 +1336,7 @@
     <sbe:message name="PlacementReply" id="158" description="Admin reply: replica placement as applied on the metadata leader">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="layout" id="17" type="uint8" sinceVersion="7" description="As in StatusReply"/>
         <group name="nodes" id="3" dimensionType="groupSizeEncoding" description="Cluster members, and removed nodes that are still in the metadata group">
             <field name="nodeId" id="4" type="int32" description="Node id"/>
             <field name="isDraining" id="5" type="BooleanType" description="Whether the node is being drained or removed"/>

@@ -58,7 +58,7 @@ labels:
 {{- end -}}
 {{- $usable := sub $size 1024 -}}
 {{- $quota := div $usable 2 -}}
-{{- with .Values.storage.quota -}}
+{{- with toString .Values.storage.quota -}}
 {{- $quota = include "grape.mib" (list "storage.quota" .) | int64 -}}
 {{- if or (lt $quota 256) (gt $quota $usable) -}}
 {{- fail (printf "storage.quota is %v, but must be 256Mi to %dMi on this volume; change it or storage.size" . $usable) -}}

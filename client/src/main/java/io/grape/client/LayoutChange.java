@@ -7,10 +7,12 @@ import io.grape.client.admin.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.PlacementOperation;
+import io.grape.codecs.sbe.ReplicaRole;
 import io.grape.shards.health.Capacity;
 import io.grape.shards.planner.MoveReason;
 import io.grape.shards.rebalance.MoveState;
 import io.grape.shards.replicas.Layout;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +25,9 @@ import java.util.function.ToLongFunction;
  * <p>Not thread-safe. The methods block, so they must not be called on the client's polling thread.
  */
 public final class LayoutChange {
+    /** Short, so that a node that is down is reported quickly. */
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
+
     private final ClusterAdmin admin;
     private final ShardAdmin shards;
     private final boolean isPartition;
@@ -36,46 +41,54 @@ public final class LayoutChange {
 
     /** Describes the change in capacity, search cost and atomicity, one line each. The sizes are estimates. */
     public List<String> preview() {
-        ClusterStatus status = admin.status();
+        ClusterStatus status = admin.withTimeout(STATUS_TIMEOUT).status();
         List<ClusterStatus.Group> groups = dataGroups(status);
-        int nodes = activeNodes(admin.placement()).size();
+        // Unlike the groups of the status, the placement does not come from the client's cached shard table.
+        ReplicaPlacement placement = admin.placement();
+        List<ReplicaPlacement.Group> owners =
+                placement.groups().stream().filter(group -> group.shards() > 0).toList();
+        int nodes = activeNodes(placement).size();
         int groupsAfter = isPartition ? Math.min(nodes, status.shards()) : 1;
-        int voters = groups.getFirst().voters().size();
-        double copies = groups.stream()
-                .mapToInt(group -> group.members().size())
-                .average()
-                .orElse(voters);
-        double shareBefore = groups.size() == 1 ? 1 : Math.min(1, copies / nodes);
+        long voters = owners.getFirst().replicas().stream()
+                .filter(replica -> replica.role() == ReplicaRole.VOTER)
+                .count();
+        double shareBefore = owners.size() == 1 ? 1 : Math.min(1, (double) voters / nodes);
         double shareAfter = isPartition ? Math.min(1, (double) voters / nodes) : 1;
         long diskBytes = total(groups, Capacity::diskBytes);
         long memoryBytes = total(groups, Capacity::memoryBytes);
-        return List.of(
-                format("Data groups: %d -> %d, on %d nodes", groups.size(), groupsAfter, nodes),
-                format(
-                        "Capacity:    the cluster can hold %.2f times as much; a node's share goes from %.0f %% to %.0f %%,"
-                                + " which is about %s of disk and %s of memory",
-                        shareBefore / shareAfter,
-                        100 * shareBefore,
-                        100 * shareAfter,
-                        Capacity.format((long) (diskBytes * shareAfter)),
-                        Capacity.format((long) (memoryBytes * shareAfter))),
-                // The square root fits the measurements in "Cost of a search" in docs/benchmarks.md.
-                format(
-                        "Search cost: a search without a shard key visits every group, and will read roughly %.1f times as many rows",
-                        Math.sqrt((double) groupsAfter / groups.size())),
-                groupsAfter == 1
-                        ? "Atomicity:   every write of up to 8 MiB will be atomic"
-                        : "Atomicity:   only writes to one point or one shard key will be atomic; other batches and writes by filter will not");
+        List<String> lines = new ArrayList<>(
+                List.of(
+                        format("Data groups: %d -> %d, on %d nodes", owners.size(), groupsAfter, nodes),
+                        format(
+                                "Capacity:    the cluster can hold %.2f times as much; a node's share goes from %.0f %% to %.0f %%,"
+                                        + " which is about %s of disk and %s of memory",
+                                shareBefore / shareAfter,
+                                100 * shareBefore,
+                                100 * shareAfter,
+                                Capacity.format((long) (diskBytes * shareAfter)),
+                                Capacity.format((long) (memoryBytes * shareAfter))),
+                        // The square root fits the measurements in "Full copies and partitions" in docs/benchmarks.md.
+                        format(
+                                "Search cost: a search without a shard key visits every group, and will read roughly %.1f times as many rows",
+                                Math.sqrt((double) groupsAfter / owners.size())),
+                        groupsAfter == 1
+                                ? "Atomicity:   every write of up to 8 MiB will be atomic"
+                                : "Atomicity:   only writes to one point or one shard key will be atomic; other batches and writes by filter will not"));
+        if (isPartition && nodes <= voters) {
+            lines.add(
+                    "Warning:     with no more nodes than replicas, partitioning adds no capacity; it only spreads the leaders of writes");
+        }
+        return lines;
     }
 
     /**
-     * Checks that every node has room for a full copy, if the change needs that.
+     * Checks that every node responds, and has room for a full copy if the change needs that.
      *
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if a node lacks room or does not respond; the message names each
      */
     public void checkCapacity() {
-        ClusterStatus status = admin.status();
-        if (isPartition || status.layout() == Layout.FULL_COPIES) {
+        ClusterStatus status = admin.withTimeout(STATUS_TIMEOUT).status();
+        if (status.layout() == target()) {
             return;
         }
         List<ClusterStatus.Group> groups = dataGroups(status);
@@ -90,7 +103,7 @@ public final class LayoutChange {
             NodeStatus reply = node.status();
             if (reply == null) {
                 shortages.add("node " + node.nodeId() + " does not respond");
-            } else if (!reply.capacity().equals(Capacity.UNKNOWN)) {
+            } else if (!isPartition && !reply.capacity().equals(Capacity.UNKNOWN)) {
                 // A node keeps the rows that have left its other groups until they are compacted.
                 long peakBytes = Math.max(diskBytes, reply.capacity().diskBytes() + movedBytes);
                 addShortage(shortages, node, "disk", peakBytes, reply.capacity().diskLimitBytes());
@@ -101,8 +114,9 @@ public final class LayoutChange {
         if (!shortages.isEmpty()) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "cannot give every node a full copy: " + String.join("; ", shortages)
-                            + ". Delete points and compact, or start, enlarge or remove those nodes");
+                    (isPartition ? "cannot partition the cluster: " : "cannot give every node a full copy: ")
+                            + String.join("; ", shortages) + ". Start, enlarge or remove those nodes"
+                            + (isPartition ? "" : ", or delete points and compact"));
         }
     }
 
@@ -129,10 +143,15 @@ public final class LayoutChange {
     /**
      * Returns about how many shards have yet to move, or 0 once the change is complete. Starts a rebalance if one is due.
      *
-     * @throws GrapeException with {@code INVALID_CONFIGURATION} if all migrations of that rebalance were aborted
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the change has been reversed, or all migrations of that rebalance were aborted
      */
     public int poll() {
         ReplicaPlacement placement = admin.placement();
+        if (placement.layout() != target()) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "the change has been reversed, or was never started: the layout is now " + placement.layout());
+        }
         List<Integer> counts = placement.groups().stream()
                 .filter(group -> group.phase() == ReplicaPlacement.Phase.SERVING)
                 .map(ReplicaPlacement.Group::shards)
@@ -156,6 +175,10 @@ public final class LayoutChange {
                 .mapToInt(count -> Math.min(count, fairShare))
                 .sum();
         return Math.max(1, shardCount - inPlace);
+    }
+
+    private Layout target() {
+        return isPartition ? Layout.PARTITIONED : Layout.FULL_COPIES;
     }
 
     private boolean isBalanced(boolean hasEmptyGroup) {

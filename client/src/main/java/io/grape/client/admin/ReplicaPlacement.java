@@ -1,6 +1,7 @@
 package io.grape.client.admin;
 
 import io.grape.codecs.sbe.ReplicaRole;
+import io.grape.shards.replicas.Layout;
 import java.util.List;
 
 /**
@@ -9,8 +10,9 @@ import java.util.List;
  * @param nodes the cluster's nodes, including those whose removal is in progress
  * @param metadata the current, joining and leaving voters of the metadata group
  * @param groups the data groups
+ * @param layout the layout that the cluster has or is changing to
  */
-public record ReplicaPlacement(List<Node> nodes, List<Replica> metadata, List<Group> groups) {
+public record ReplicaPlacement(List<Node> nodes, List<Replica> metadata, List<Group> groups, Layout layout) {
     public ReplicaPlacement {
         nodes = List.copyOf(nodes);
         metadata = List.copyOf(metadata);

@@ -63,7 +63,9 @@ abstract class LayoutCommand extends ReplicaPlacementCommand {
             report(ExitCode.OK, "No shards move until you run 'grape rebalance resume'.");
         }
         if (awaitWithProgress(change::poll)) {
-            return report(ExitCode.OK, "Done. " + client.admin().status().atomicity());
+            return report(
+                    ExitCode.OK,
+                    this instanceof Partition ? "The cluster is partitioned." : "The cluster keeps full copies.");
         }
         return report(
                 incompleteExitCode(),

@@ -1,14 +1,20 @@
 package io.grape.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
+import io.grape.client.LayoutChange;
 import io.grape.client.admin.ClusterStatus;
+import io.grape.cluster.recovery.ClusterRecovery;
 import io.grape.model.Point;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
+import io.grape.node.DataDirectory;
+import io.grape.node.EmbeddedGrape;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.testing.Wait;
@@ -72,14 +78,37 @@ class LayoutSystemTest {
                     .contains("1 -> 4", "1.33 times as much", "2.0 times as many rows", "only writes to one point");
             assertThat(client.admin().status().layout()).isEqualTo(Layout.FULL_COPIES);
 
-            assertThat(run(ExitCode.OK, "cluster partition")).contains("Done. 4 data groups");
+            assertThat(run(ExitCode.OK, "cluster partition")).contains("The cluster is partitioned");
             assertThat(client.admin().placement().groups())
                     .allMatch(group -> group.shards() == 4 && group.replicas().size() == 3);
             write(points);
             assertThat(points.count().points()).isEqualTo(written);
 
-            assertThat(run(ExitCode.OK, "cluster unpartition")).contains("4 -> 1", "Done. 1 data group");
+            assertThat(run(ExitCode.OK, "cluster unpartition")).contains("4 -> 1", "The cluster keeps full copies");
             awaitFullCopies(client, 4);
+        }
+
+        // The non-voter also holds the empty groups that were merged.
+        IntStream.range(0, 4).forEach(this::stop);
+        Path recovered = directory.resolve("recovered");
+        ClusterRecovery.recover(directory.resolve("3"), DataDirectory.origin(directory.resolve("3")), recovered, 0);
+        try (EmbeddedGrape alone = EmbeddedGrape.start(NodeConfigFile.single(recovered, TestPorts.free(), settings))) {
+            assertThat(alone.client().collection("points").count().points()).isEqualTo(written);
+        }
+    }
+
+    @Test
+    void changeNoticesItsReversalAndNeedsEveryNode() {
+        try (GrapeClient client = startCluster(3)) {
+            LayoutChange partition = client.admin().partition();
+            assertThat(partition.preview()).last().asString().startsWith("Warning:");
+            partition.start();
+            client.admin().unpartition().start();
+            assertThatThrownBy(partition::poll).hasMessageContaining("reversed");
+
+            stop(2);
+            assertThat(run(ExitCode.CONFIGURATION, "cluster partition --dry-run"))
+                    .contains("node 2 does not respond");
         }
     }
 
@@ -125,7 +154,7 @@ class LayoutSystemTest {
             run(ExitCode.OK, "cluster partition");
             Wait.until(
                     "the advice to end", () -> client.admin().status().advice().isEmpty());
-            while (id < 3_500) {
+            while (catchThrowable(client.admin().unpartition()::checkCapacity) == null) {
                 id = writeWide(wide, id);
             }
             assertThat(run(ExitCode.CONFIGURATION, "cluster unpartition"))

@@ -221,7 +221,8 @@ public final class ReplyDecoder {
                 replicas.getOrDefault(RequestRouter.METADATA_GROUP, List.of()),
                 groupsWithoutReplicas.stream()
                         .map(group -> withReplicas(group, replicas.getOrDefault(group.groupId(), List.of())))
-                        .toList());
+                        .toList(),
+                Layout.of(reply.layout()));
     }
 
     private static ReplicaPlacement.Group withReplicas(

@@ -225,20 +225,18 @@ public final class PlacementController implements Agent {
     }
 
     /**
-     * Abandons empty groups that lost their quorum to unreachable, departing nodes, so that they do not block the
-     * removal of those nodes.
+     * Abandons empty groups that have lost their quorum, if they would otherwise block the removal of a node.
      */
     private int abandonGroups(ReplicaView view, List<Integer> nodes, long nowNs) {
         int work = 0;
         for (GroupReplicas group : view.groups()) {
             boolean ownsNothing = group.phase() == GroupPhase.FORMING || group.phase() == GroupPhase.PARKED;
             List<Integer> voters = group.isReported() ? group.voters() : List.of(group.homeNodeId());
-            List<Integer> leaving = voters.stream()
-                    .filter(node -> !nodes.contains(node) || view.isDraining(node))
-                    .toList();
+            boolean isBlockingRemoval =
+                    voters.stream().anyMatch(node -> !nodes.contains(node) || view.isDraining(node));
             int remaining = voters.size()
-                    - policy.unreachableNodes(metadata, leaving, nowNs).size();
-            if (ownsNothing && 2 * remaining <= voters.size()) {
+                    - policy.unreachableNodes(metadata, voters, nowNs).size();
+            if (ownsNothing && isBlockingRemoval && 2 * remaining <= voters.size()) {
                 LOG.warn(
                         "Abandoning empty group that has lost its quorum: group={} voters={}", group.groupId(), voters);
                 work += commands.abandonGroup(group) ? 1 : 0;

@@ -280,7 +280,10 @@ public final class PlacementRequestHandler implements AdminRequests {
         TreeSet<Integer> nodes = new TreeSet<>(clusterNodes);
         // List a removed node until it has left the metadata group, because it must keep running until then.
         nodes.addAll(metadataRoles.keySet());
-        reply.wrapAndApplyHeader(buffer, 0, replyHeader).sessionId(sessionId).correlationId(correlationId);
+        reply.wrapAndApplyHeader(buffer, 0, replyHeader)
+                .sessionId(sessionId)
+                .correlationId(correlationId)
+                .layout((short) view.layout().code());
         PlacementReplyEncoder.NodesEncoder nodesEncoder = reply.nodesCount(nodes.size());
         for (int nodeId : nodes) {
             nodesEncoder

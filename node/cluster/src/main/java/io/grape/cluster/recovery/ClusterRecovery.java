@@ -52,6 +52,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.IoUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -182,7 +183,7 @@ public final class ClusterRecovery {
         long metadataIndex = Math.max(1, Math.max(history.lastIndex(), metadata.catalogRevision()));
         Map<Integer, Long> indexes = new TreeMap<>(Map.of(HostedGroups.METADATA, metadataIndex));
         List<StoredCheckpoints.Summary> written = new ArrayList<>();
-        for (GroupRecovery group : groups) {
+        for (GroupRecovery group : List.copyOf(groups)) {
             group.machine().setCatalog(metadata.catalog().changesSince(-1));
             group.finish(table);
             int groupId = group.groupId();
@@ -190,6 +191,15 @@ public final class ClusterRecovery {
                 byte[] owned = new OwnedShards(groupId, table).save();
                 written.add(write(groupId, group.lastIndex(), group.lastTerm(), group.machine(), owned));
                 indexes.put(groupId, group.lastIndex());
+            } else {
+                // A parked group owns no points, and a node does not start with stores that have no checkpoint.
+                groups.remove(group);
+                group.close();
+                IoUtil.delete(
+                        StoredCheckpoints.directories(target, groupId)
+                                .collections()
+                                .toFile(),
+                        false);
             }
         }
         byte[] clusterState = cluster.fork(nodeId, table, indexes).save();

@@ -187,6 +187,30 @@ class PlacementControllerTest {
     }
 
     @Test
+    void mergedGroupWithoutAQuorumDoesNotBlockADrain() throws Exception {
+        try (PlacementCluster cluster = new PlacementCluster(directory, 5, 5, manual(0), true)) {
+            cluster.runUntil("the initial placement to settle", cluster::isSettled);
+            cluster.advance(3_000);
+            setLayout(cluster, Layout.FULL_COPIES);
+            awaitFullCopies(cluster, 5);
+            GroupReplicas serving = groups(cluster).stream()
+                    .filter(group -> group.phase() == GroupPhase.SERVING)
+                    .findAny()
+                    .orElseThrow();
+            List<Integer> failed = serving.nonVoters();
+            assertThat(groups(cluster)).anyMatch(group -> group.voters().containsAll(failed));
+
+            failed.forEach(cluster::kill);
+            int drained = failed.getFirst();
+            cluster.proposeUntil(
+                    "a drain",
+                    commands -> commands.drain(new Drain(drained, -1, false)),
+                    () -> isDraining(cluster, drained));
+            cluster.runUntil("the drained node to be empty", () -> replicaCount(cluster, drained) == 0);
+        }
+    }
+
+    @Test
     void clusterOfAnEarlierReleaseIsStillDividedByItsFourthNode() throws Exception {
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, manual(0), true)) {
             awaitFullCopies(cluster, 3);
