@@ -20,6 +20,9 @@ final class HelpExamples {
                             "grape serve --config secure.yaml --join 10.0.0.1:9410")),
             Map.entry("grape demo", List.of("grape demo", "grape demo --nodes 5 --keep --no-prompt")),
             Map.entry("grape collections", List.of("grape collections --json")),
+            Map.entry(
+                    "grape cluster partition", List.of("grape cluster partition --dry-run", "grape cluster partition")),
+            Map.entry("grape cluster unpartition", List.of("grape cluster unpartition")),
             Map.entry("grape cluster start", List.of("grape cluster start --nodes 3")),
             Map.entry("grape cluster stop", List.of("grape cluster stop")),
             Map.entry("grape cluster status", List.of("grape cluster status --json")),

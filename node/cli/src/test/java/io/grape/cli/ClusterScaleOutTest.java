@@ -103,6 +103,11 @@ class ClusterScaleOutTest {
                                 members.getFirst().endpoint()))
                         .isEqualTo(ExitCode.OK);
                 assertThat(out.toString()).contains("Node 1 is joining at", "node 2", "group 1: leader");
+                // A learner has every point too, but does not count towards a quorum.
+                Wait.until("three voters in three groups", () -> {
+                    ReplicaPlacement placement = client.admin().placement();
+                    return placement.isSettled() && placement.groups().size() == 3;
+                });
                 first.close();
                 Wait.until("a leader without node 0", () -> second.leaderNodeId() > 0);
                 assertThat(third.config().nodeId()).isEqualTo(2);

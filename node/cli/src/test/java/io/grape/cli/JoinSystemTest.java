@@ -91,8 +91,8 @@ class JoinSystemTest {
     }
 
     @Test
-    void defaultClusterKeepsOneGroupUntilItsFourthNode() throws IOException {
-        String seed = startFirst("shards: 16", "");
+    void automaticClusterKeepsOneGroupUntilItsFourthNode() throws IOException {
+        String seed = startFirst("shards: 16, auto-partition: true", "");
         try (GrapeClient client = connect(seed)) {
             CollectionInfo points = load(client);
             joinInZones(seed, "b", "c");

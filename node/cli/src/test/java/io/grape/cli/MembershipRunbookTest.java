@@ -74,6 +74,28 @@ class MembershipRunbookTest {
         }
     }
 
+    @Test
+    void clusterIsPartitionedAndMergedAgain() throws IOException {
+        try (var partition = new Runbook("scale.md", "## Partition a cluster");
+                var shell = new Shell(directory)) {
+            shell.start(0, serve("grape serve", 0), Map.of("GRAPE_CLUSTER_SHARDS", "2"));
+            try (GrapeClient client = GrapeClient.connect(ClientConfig.builder()
+                    .endpoint(endpoint(0))
+                    .connectTimeout(Shell.TIMEOUT)
+                    .requestTimeout(Duration.ofSeconds(30))
+                    .build())) {
+                RecoveryFixture.createPoints(client, points);
+                shell.start(1, serve("grape serve --join 10.0.0.1:9410", 1), Map.of());
+                awaitMembers(shell, client, 0, 1);
+                for (String result : List.of("Nothing was changed", "is partitioned", "keeps full copies")) {
+                    assertThat(partition.runNext(command -> command.split("#", -1)[0].strip() + " -e " + endpoint(0)))
+                            .contains(result);
+                    awaitMembers(shell, client, 0, 1);
+                }
+            }
+        }
+    }
+
     /** Waits until exactly these nodes host healthy replicas, then checks that no point is lost and writes more. */
     private void awaitMembers(Shell shell, GrapeClient client, Integer... nodeIds) {
         List<Integer> expected = List.of(nodeIds);
