@@ -1,7 +1,7 @@
 # See docs/how-to/install.md#kubernetes. NAME is the release's name, with "-grape" appended unless it contains "grape".
 
 image:
-  repository: grape # built from deploy/Dockerfile and pushed to your registry
+  repository: grape # built from deploy/Dockerfile and pushed to your registry; a digest (@sha256:...) replaces the tag
   tag: "" # default: the chart's appVersion
   pullPolicy: IfNotPresent
   pullSecrets: [] # names of Secrets
@@ -33,7 +33,7 @@ env: []
 
 # By default, the chart creates two Secrets, which outlive the release like its volumes:
 #   NAME-secrets  ca.pem, node.pem, node.key, keys.yaml, join.key, metrics.key and backup.key
-#   NAME-admin    admin.key and ca.key, which no pod mounts
+#   NAME-admin    admin.key and ca.key, which no pod mounts. Helm's own Secrets for the release contain them too
 # An upgrade keeps the CA and the keys, including those that you add to keys.yaml, and renews node.pem. A rollback restores
 # the Secrets of its revision, and with them any key that was revoked since.
 #
@@ -50,7 +50,7 @@ certificate:
 # Where a pod finds the label topology.kubernetes.io/zone of its machine, which becomes node.zone:
 #   pod   on itself, where Kubernetes 1.35 and later copy it
 #   node  on its Node. An init container reads it, so the chart creates a ClusterRole that may get Nodes
-#   auto  pod from Kubernetes 1.35 on, and otherwise node
+#   auto  pod from Kubernetes 1.35 on, and otherwise node. "helm template" knows the version only from --kube-version
 #   none  nowhere
 zoneSource: auto
 
@@ -83,7 +83,7 @@ ingress:
     nginx.ingress.kubernetes.io/backend-protocol: HTTPS
     nginx.ingress.kubernetes.io/proxy-body-size: 32m
 
-# Needs the Prometheus Operator. The job is called NAME.
+# Needs the Prometheus Operator. The job is called NAMESPACE/NAME. Its metrics.key has the read role, so it can also read points.
 serviceMonitor:
   enabled: false
   interval: 15s

@@ -106,7 +106,8 @@ tolerations: {{ toJson . }}
 
 {{- define "grape.container" -}}
 {{- $tag := .Values.image.tag | default .Chart.AppVersion -}}
-image: {{ printf "%s:%v" .Values.image.repository (kindIs "string" $tag | ternary $tag (int64 $tag)) | quote }}
+{{- $tagged := printf "%s:%v" .Values.image.repository (kindIs "string" $tag | ternary $tag (int64 $tag)) -}}
+image: {{ contains "@" .Values.image.repository | ternary .Values.image.repository $tagged | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   allowPrivilegeEscalation: false

@@ -17,6 +17,9 @@ spec:
       path: /metrics
       scheme: https
       interval: {{ .Values.serviceMonitor.interval }}
+      # The alerts and the dashboard tell clusters apart by their job, and two namespaces can use the same name.
+      relabelings:
+        - { targetLabel: job, replacement: "{{ .Release.Namespace }}/{{ include "grape.name" . }}" }
       authorization:
         credentials: { name: {{ include "grape.secret" . }}, key: metrics.key }
       tlsConfig:

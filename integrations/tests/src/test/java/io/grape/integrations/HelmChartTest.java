@@ -120,6 +120,25 @@ class HelmChartTest {
                 .contains("\"GRAPE_LIMITS_NODE_BUDGET_MIB\",\"value\":\"" + quotaMib + "\"");
     }
 
+    @Test
+    void digestReplacesTheTag() throws Exception {
+        String image = "registry:5000/grape@sha256:" + "0".repeat(64);
+
+        JsonNode pod = Manifests.render("grape", "--set image.repository=" + image).nodePod();
+
+        assertThat(pod.at("/containers/0/image").asString()).isEqualTo(image);
+    }
+
+    @Test
+    void releasesOfTheSameNameAreScrapedAsDifferentJobs() throws Exception {
+        JsonNode monitor = Manifests.render("grape", "--namespace shop --set serviceMonitor.enabled=true")
+                .all("ServiceMonitor")
+                .getFirst();
+
+        assertThat(monitor.at("/spec/endpoints/0/relabelings/0/replacement").asString())
+                .isEqualTo("shop/grape");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             storage.size=50GB | use a number with Mi, Gi
