@@ -172,8 +172,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of limits.node-budget-mib"
-          description: "Writes fail with MEMORY_LIMIT near the budget. Raise the budget, delete data, or add nodes beyond the replication factor."
-          runbook: docs/how-to/scale.md#add-a-node
+          description: "Writes fail with MEMORY_LIMIT near the budget. Raise the budget, delete data, or partition the cluster over more nodes."
+          runbook: docs/how-to/scale.md#partition-a-cluster
       - alert: GrapeLowDiskSpace
         expr: grape_disk_free_bytes < 2e9
         for: 1m

@@ -36,7 +36,7 @@ record StoreCeilings(long maxRecords, long maxMappedFiles) {
     String describeExcess(PointStore store, long points) {
         return store.recordCount() + points > maxRecords
                 ? "could need " + (store.recordCount() + points) + " rows in one group, but the maximum is "
-                        + maxRecords + "; compact the collection or add nodes"
+                        + maxRecords + "; compact the collection or partition the cluster over more nodes"
                 : "could need another file, but the node maps " + MappedFile.openCount() + " and the maximum is "
                         + maxMappedFiles + "; raise the sysctl vm.max_map_count and restart the node";
     }
