@@ -124,7 +124,8 @@ class HelmChartTest {
     void digestReplacesTheTag() throws Exception {
         String image = "registry:5000/grape@sha256:" + "0".repeat(64);
 
-        JsonNode pod = Manifests.render("grape", "--set image.repository=" + image).nodePod();
+        JsonNode pod =
+                Manifests.render("grape", "--set image.repository=" + image).nodePod();
 
         assertThat(pod.at("/containers/0/image").asString()).isEqualTo(image);
     }
