@@ -7,6 +7,7 @@ import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -233,6 +234,22 @@ class ReplicaTableTest {
 
         assertThat(copy.layout()).isEqualTo(Layout.FULL_COPIES);
         assertThat(copy.groups()).isEqualTo(table.groups());
+    }
+
+    @Test
+    void readsAndWritesTheFormatOfRelease050() {
+        String groupWithOneVoter = "01000000 01000000 01000000 00000000 0700000000000000"
+                + " 01000000 01000000 01000000 01000000 01000000 04000000 00000000";
+        String layoutAndNonVoters = "01000000 02000000 04000000 05000000 01000000 04000000";
+        byte[] saved = HexFormat.of()
+                .parseHex(("03000000 01000000" + groupWithOneVoter + "00000000" + layoutAndNonVoters).replace(" ", ""));
+
+        table.decode(ByteBuffer.wrap(saved).order(ByteOrder.LITTLE_ENDIAN));
+
+        assertThat(table.layout()).isEqualTo(Layout.FULL_COPIES);
+        assertThat(group(1).desiredNonVoters()).containsExactly(4, 5);
+        assertThat(group(1).nonVoters()).containsExactly(4);
+        assertThat(table.encode()).isEqualTo(saved);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.grape.codecs.sbe.DropCollectionEncoder;
 import io.grape.codecs.sbe.ImportRowsEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.RecordModelEncoder;
 import io.grape.codecs.sbe.RenameCollectionEncoder;
 import io.grape.codecs.sbe.UndropCollectionEncoder;
 import io.grape.codecs.sbe.UpdateAliasesEncoder;
@@ -156,6 +157,7 @@ public final class GoldenLog implements AutoCloseable {
                         .wrapAndApplyHeader(buffer, 0, header)
                         .actions(text)
                         .limit();
+            case "model" -> recordModel(text.split(" ", 2), buffer);
             case "drop" -> copy(new Requests().drop(0, 0, Integer.parseInt(text)), buffer);
             case "retain" -> retainingDrop(Long.parseLong(text), buffer);
             case "undrop" ->
@@ -262,6 +264,16 @@ public final class GoldenLog implements AutoCloseable {
                 .vectorName(arguments.length > 3 ? arguments[3] : "")
                 .putVectors(new byte[8], 0, 8)
                 .putPayloads(key, 0, 0)
+                .limit();
+    }
+
+    /** The arguments are a vector name and the identity of a model. */
+    private static int recordModel(String[] arguments, ExpandableArrayBuffer buffer) {
+        return new RecordModelEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .collectionId(COLLECTION)
+                .vector(arguments[0])
+                .identity(arguments[1])
                 .limit();
     }
 

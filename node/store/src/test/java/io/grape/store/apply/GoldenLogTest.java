@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A failure means that replay or a mixed cluster would diverge. Fix the code, never the file. */
 class GoldenLogTest {
     @ParameterizedTest
-    @ValueSource(strings = {"log-writes.tsv", "log-features.tsv", "log-filters-5.tsv"})
+    @ValueSource(strings = {"log-writes.tsv", "log-features.tsv", "log-filters-5.tsv", "log-features-5.tsv"})
     void entriesOfAReleaseKeepTheirOutcomes(String file, @TempDir Path directory) throws IOException {
         try (GoldenLog log = new GoldenLog(directory)) {
             for (String line : GoldenFiles.lines(file)) {
