@@ -103,11 +103,7 @@ class ClusterScaleOutTest {
                                 members.getFirst().endpoint()))
                         .isEqualTo(ExitCode.OK);
                 assertThat(out.toString()).contains("Node 1 is joining at", "node 2", "group 1: leader");
-                // A learner has every point too, but does not count towards a quorum.
-                Wait.until("three voters in three groups", () -> {
-                    ReplicaPlacement placement = client.admin().placement();
-                    return placement.isSettled() && placement.groups().size() == 3;
-                });
+                awaitVoters(client);
                 first.close();
                 Wait.until("a leader without node 0", () -> second.leaderNodeId() > 0);
                 assertThat(third.config().nodeId()).isEqualTo(2);
@@ -133,6 +129,14 @@ class ClusterScaleOutTest {
         } finally {
             first.close();
         }
+    }
+
+    /** A learner has every point too, but does not count towards a quorum. */
+    private static void awaitVoters(GrapeClient client) {
+        Wait.until("three voters in three groups", () -> {
+            ReplicaPlacement placement = client.admin().placement();
+            return placement.isSettled() && placement.groups().size() == 3;
+        });
     }
 
     /** Waits until nodes 0 and 2 are no longer voters in any group, so that no quorum depends on them. */
