@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.cli.progress.MoveProgress;
 import io.grape.client.GrapeClient;
 import io.grape.client.admin.ReplicaPlacement;
 import java.io.PrintWriter;
@@ -55,7 +56,7 @@ abstract class ReplicaPlacementCommand extends BaseCommand implements Callable<I
 
     /** Prints a progress bar until no work remains. Returns false on timeout, or if waiting is disabled. */
     final boolean awaitWithProgress(IntSupplier remainingWork) {
-        return waitSeconds() > 0 && ReplicaProgress.awaitWithProgress(out(), waitSeconds(), remainingWork);
+        return waitSeconds() > 0 && MoveProgress.await(out(), waitSeconds(), remainingWork);
     }
 
     /** Waits until a node has no replicas and its home group no shards. Returns false on timeout. */

@@ -1,6 +1,5 @@
 package io.grape.cli;
 
-import io.grape.cli.progress.ProgressLine;
 import io.grape.client.GrapeClient;
 import io.grape.client.admin.ReplicaPlacement;
 import io.grape.codecs.sbe.ReplicaRole;
@@ -9,13 +8,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
 /** Prints replica placement and tracks the progress of replica moves. */
 final class ReplicaProgress {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final int MAX_PROGRESS_LINES = 20;
 
     private ReplicaProgress() {}
 
@@ -94,39 +91,6 @@ final class ReplicaProgress {
     /** Returns whether a group has reached its target placement. */
     static boolean isSettled(ReplicaPlacement placement, int groupId) {
         return placement.groups().stream().allMatch(group -> group.groupId() != groupId || group.isSettled());
-    }
-
-    /**
-     * Prints a progress bar until the operation completes or times out.
-     *
-     * @param remainingWork polls the remaining units of work, which are 0 once the operation is complete
-     * @return false on timeout
-     */
-    static boolean awaitWithProgress(PrintWriter out, long seconds, IntSupplier remainingWork) {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        int total = 1;
-        int lastPrinted = -1;
-        while (true) {
-            int remaining = remainingWork.getAsInt();
-            total = Math.max(total, remaining);
-            if (remaining == 0 || Math.abs(remaining - lastPrinted) > total / MAX_PROGRESS_LINES) {
-                out.printf(
-                        Locale.ROOT,
-                        "%s %d of %d moved%n",
-                        ProgressLine.bar((double) (total - remaining) / total),
-                        total - remaining,
-                        total);
-                out.flush();
-                lastPrinted = remaining;
-            }
-            if (remaining == 0) {
-                return true;
-            }
-            if (System.nanoTime() - deadlineNs >= 0) {
-                return false;
-            }
-            LockSupport.parkNanos(POLL_INTERVAL_NS);
-        }
     }
 
     /**
