@@ -249,6 +249,22 @@ class CopyCommandTest {
     }
 
     @Test
+    void laterCopyToTheSameTargetReplacesARunningOne() {
+        fill(client, 50);
+
+        LongConsumer secondCopy = _ -> {
+            if (!names().contains("copy")) {
+                copyWith(_ -> {});
+            }
+        };
+
+        assertThatThrownBy(() -> copyWith(secondCopy)).hasMessageContaining("Another copy or restore");
+
+        assertThat(names()).containsExactly("source", "copy");
+        assertThat(client.collection("copy").count().points()).isEqualTo(50);
+    }
+
+    @Test
     @Tag("extended")
     void signalsLeaveNoPartialTargetAndAUrlWorks() throws IOException {
         fill(client, 600);

@@ -96,7 +96,7 @@ final class Restorer {
             checkNames(entries);
         } catch (RuntimeException failure) {
             discard(staged, failure);
-            throw failure;
+            throw explain(failure);
         }
         try {
             publish(entries, staged);
@@ -124,7 +124,7 @@ final class Restorer {
             return loaded.points();
         } catch (RuntimeException failure) {
             discard(List.of(staged), failure);
-            throw failure;
+            throw explain(failure);
         }
     }
 
@@ -234,6 +234,14 @@ final class Restorer {
                             + "* remain; repeat the command or drop them",
                     failure);
         }
+    }
+
+    /** A second run with the same target takes the first one's staging collection for a leftover, and drops it. */
+    private static RuntimeException explain(RuntimeException failure) {
+        return failure instanceof GrapeException rejection && rejection.code() == ErrorCode.UNKNOWN_COLLECTION
+                ? rejection.withMessage(rejection.getMessage()
+                        + ". Another copy or restore to the same name may have replaced this one; run one at a time")
+                : failure;
     }
 
     private void checkCount(Manifest.Entry entry, CollectionInfo staged) {
