@@ -8,6 +8,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.PlacementOperation;
 import io.grape.codecs.sbe.ReplicaRole;
+import io.grape.shards.ShardTable;
 import io.grape.shards.health.Capacity;
 import io.grape.shards.planner.MoveReason;
 import io.grape.shards.rebalance.MoveState;
@@ -58,7 +59,7 @@ public final class LayoutChange {
         long memoryBytes = total(groups, Capacity::memoryBytes);
         List<String> lines = new ArrayList<>(
                 List.of(
-                        format("Data groups: %d -> %d, on %d nodes", owners.size(), groupsAfter, nodes),
+                        format("Data groups: %d -> %d; nodes: %d", owners.size(), groupsAfter, nodes),
                         format(
                                 "Capacity:    the cluster can hold %.2f times as much; a node's share goes from %.0f %% to %.0f %%,"
                                         + " which is about %s of disk and %s of memory",
@@ -69,7 +70,7 @@ public final class LayoutChange {
                                 Capacity.format((long) (memoryBytes * shareAfter))),
                         // The square root fits the measurements in "Full copies and partitions" in docs/benchmarks.md.
                         format(
-                                "Search cost: a search without a shard key visits every group, and will read roughly %.1f times as many rows",
+                                "Search cost: a search without a shard key will read roughly %.1f times as many rows",
                                 Math.sqrt((double) groupsAfter / owners.size())),
                         groupsAfter == 1
                                 ? "Atomicity:   every write of up to 8 MiB will be atomic"
@@ -141,7 +142,8 @@ public final class LayoutChange {
     }
 
     /**
-     * Returns about how many shards have yet to move, or 0 once the change is complete. Starts a rebalance if one is due.
+     * Returns about how many shards have yet to move, or 0 once the change is complete and {@link ShardAdmin#table} shows it.
+     * Starts a rebalance if one is due.
      *
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the change has been reversed, or all migrations of that rebalance were aborted
      */
@@ -165,7 +167,7 @@ public final class LayoutChange {
                 && placement.groups().stream()
                         .noneMatch(group -> group.phase() == ReplicaPlacement.Phase.FORMING
                                 || group.phase() == ReplicaPlacement.Phase.RETIRING);
-        if (isPlaced && (!isPartition || isBalanced(counts.contains(0)))) {
+        if (isPlaced && (!isPartition || isBalanced(counts.contains(0))) && isCachedTableCurrent()) {
             return 0;
         }
         int fairShare = Math.ceilDiv(shardCount, wanted);
@@ -179,6 +181,13 @@ public final class LayoutChange {
 
     private Layout target() {
         return isPartition ? Layout.PARTITIONED : Layout.FULL_COPIES;
+    }
+
+    /** Reads the placement again, because the last migration may have ended since the caller read it. */
+    private boolean isCachedTableCurrent() {
+        ShardTable cached = shards.table();
+        return admin.placement().groups().stream()
+                .allMatch(group -> cached.shardCountOf(group.groupId()) == group.shards());
     }
 
     private boolean isBalanced(boolean hasEmptyGroup) {

@@ -56,7 +56,7 @@ abstract class ReplicaPlacementCommand extends BaseCommand implements Callable<I
 
     /** Prints a progress bar until no work remains. Returns false on timeout, or if waiting is disabled. */
     final boolean awaitWithProgress(IntSupplier remainingWork) {
-        return waitSeconds() > 0 && MoveProgress.await(out(), waitSeconds(), remainingWork);
+        return waitSeconds() > 0 && MoveProgress.await(line -> report(ExitCode.OK, line), waitSeconds(), remainingWork);
     }
 
     /** Waits until a node has no replicas and its home group no shards. Returns false on timeout. */

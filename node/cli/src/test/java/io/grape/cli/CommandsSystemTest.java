@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a single-node demo with {@code --keep}, then runs the client commands against that node. */
+/** Runs a single-node demo with {@code --keep}, then runs the client commands against that node. Also runs {@code --partition}. */
 @Tag("extended")
 class CommandsSystemTest {
     private final StringWriter out = new StringWriter();
@@ -94,6 +94,20 @@ class CommandsSystemTest {
         assertThat(run("search", "--endpoints", endpoint, "--collection", "words", "--id", "0", "-k", "0"))
                 .isEqualTo(ExitCode.REJECTED);
         assertThat(err.toString()).contains("INVALID_K");
+    }
+
+    @Test
+    @Tag("slow")
+    void demoPartitionsTheClusterUnderWrites(@TempDir Path inputs) throws IOException {
+        String words = writeFirstWords(inputs.resolve("words.gvec"), 2500).toString();
+
+        int exitCode = run("demo", "--no-prompt", "--partition", "--words", words, "--data", directory.toString());
+
+        assertThat(exitCode).as("%s%n%s", out, err).isEqualTo(ExitCode.OK);
+        assertThat(out.toString())
+                .contains("Node 4 joined", "node 4, 'partition': all")
+                .containsPattern("(\\d+) of \\1 moved")
+                .contains("No acknowledged writes were lost.");
     }
 
     private static Path writeFirstWords(Path file, int count) throws IOException {

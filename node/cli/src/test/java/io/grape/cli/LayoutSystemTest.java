@@ -98,6 +98,23 @@ class LayoutSystemTest {
     }
 
     @Test
+    void clientKnowsTheNewOwnersWhenAChangeIsComplete() {
+        try (GrapeClient client = startCluster(2)) {
+            LayoutChange partition = client.admin().partition();
+            partition.start();
+            Wait.until("the partition", () -> partition.poll() == 0);
+            assertThat(client.shards().table().shardCountOf(2)).isEqualTo(8);
+
+            LayoutChange reverse = client.admin().unpartition();
+            reverse.start();
+            Wait.until("the reverse", () -> reverse.poll() == 0);
+            assertThat(client.shards().table().groups())
+                    .anyMatch(group -> client.shards().table().shardCountOf(group.groupId()) == 16);
+            assertThat(run(ExitCode.OK, "cluster unpartition")).doesNotContain("moved");
+        }
+    }
+
+    @Test
     void changeNoticesItsReversalAndNeedsEveryNode() {
         try (GrapeClient client = startCluster(3)) {
             LayoutChange partition = client.admin().partition();

@@ -2,18 +2,19 @@ package io.grape.cli.demo;
 
 import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.LocalCluster;
+import io.grape.cli.progress.MoveProgress;
 import io.grape.client.GrapeClient;
 import io.grape.client.LayoutChange;
 import io.grape.client.admin.ClusterStatus;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.concurrent.locks.LockSupport;
 
 /** Demo step that adds a node, which takes a full copy, and then partitions the cluster. Not thread-safe. */
 record PartitionStep(LocalCluster cluster, GrapeClient client, DemoOutput out) {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /** Returns the ids that were acknowledged meanwhile. {@code stream} must not have been started. */
     BitSet run(WriteStream stream) throws IOException {
@@ -31,10 +32,10 @@ record PartitionStep(LocalCluster cluster, GrapeClient client, DemoOutput out) {
         out.line("grape cluster partition");
         change.preview().forEach(line -> out.line("  %s", line));
         change.start();
-        Await.until("the shards to move", TIMEOUT, () -> {
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            return change.poll() == 0;
-        });
+        if (!MoveProgress.await(line -> out.line("  %s", line), TIMEOUT.toSeconds(), change::poll)) {
+            throw new GrapeException(
+                    ErrorCode.TIMED_OUT, "the shards did not move within " + TIMEOUT.toMinutes() + " minutes");
+        }
         BitSet acknowledged = stream.stop();
         out.line("Rebalanced while %,d writes were acknowledged:", acknowledged.cardinality());
         for (ClusterStatus.Group group : client.admin().status().groups()) {
