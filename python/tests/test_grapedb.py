@@ -21,7 +21,14 @@ from grapedb import _distribution
 ROOT = Path(__file__).parents[2]
 GRAPE = Path(sys.executable).with_name("grape")
 VECTORS = models.VectorParams(size=2, distance=models.Distance.DOT)
-HOLD = "import grapedb, sys; node = grapedb.start(sys.argv[1]); print(node.pid, flush=True); sys.stdin.read()"
+HOLD = """
+import grapedb, signal, sys
+# A test run that a script starts in the background would otherwise pass on that SIGINT is ignored.
+signal.signal(signal.SIGINT, signal.default_int_handler)
+node = grapedb.start(sys.argv[1])
+print(node.pid, flush=True)
+sys.stdin.read()
+"""
 
 
 def write(client, point_id):
