@@ -72,12 +72,9 @@ class UnequalKeysTest {
 
     private void setKeysOfSecondNode(Predicate<ApiKey> isKept) throws IOException {
         Path next = directory.resolve("next");
+        Path original = directory.resolve("keys");
         KeyFile.write(
-                next,
-                KeyFile.read(directory.resolve("keys")).stream()
-                        .filter(isKept)
-                        .toList()
-                        .reversed());
+                next, KeyFile.read(original).stream().filter(isKept).toList().reversed(), KeyFile.readSecret(original));
         Files.move(next, directory.resolve("keys1"), StandardCopyOption.ATOMIC_MOVE);
     }
 
