@@ -16,17 +16,15 @@ import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.platform.testing.Wait;
+import io.grape.query.index.StoreIndex;
 import io.grape.store.checkpoint.CheckpointCounters;
 import io.grape.store.config.IndexSettings;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -84,7 +82,7 @@ class SnapshotSystemTest {
 
     @Test
     @Tag("slow")
-    void snapshotCarriesGraphAndPayloadIndex() throws IOException {
+    void snapshotCarriesGraphAndPayloadIndex() {
         nodes.setIndex(new IndexSettings(true, 256, 2));
         nodes.startAll();
         try (GrapeClient client = nodes.connect(TIMEOUT)) {
@@ -126,23 +124,22 @@ class SnapshotSystemTest {
                         "the copies to be deleted",
                         () -> Files.notExists(nodes.directoryOf(node).resolve("checkpoints/1/exported-indexes")));
             }
+            StoreIndex index = payloadIndex(3, collection);
+            Wait.until("the payload index", () -> index.exists() && index.pendingRows() == 0);
+            assertThat(index.rowsRead()).as("rows that node 3 indexed itself").isLessThanOrEqualTo(1_300 - 900);
         }
-        nodes.close();
-        List<String> sent = new ArrayList<>(luceneSegments(1));
-        sent.addAll(luceneSegments(2));
-        assertThat(luceneSegments(3)).containsAnyElementsOf(sent);
     }
 
-    /** Returns the descriptions of a node's payload index segments, each of which includes a random id. */
-    private List<String> luceneSegments(int node) throws IOException {
-        List<String> segments = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(nodes.directoryOf(node))) {
-            for (Path file :
-                    files.filter(path -> path.toString().endsWith(".si")).toList()) {
-                segments.add(Files.readString(file, StandardCharsets.ISO_8859_1));
-            }
-        }
-        return segments;
+    private StoreIndex payloadIndex(int node, CollectionInfo collection) {
+        return nodes.node(node)
+                .replicas()
+                .get(1)
+                .hosted()
+                .data()
+                .catalog()
+                .live(collection.id())
+                .store()
+                .payloadIndex();
     }
 
     private static boolean hasPoint(GrapeClient client, CollectionInfo collection, int nodeId, int id) {

@@ -140,6 +140,11 @@ public final class StoreIndex {
                 automatic == null ? 0 : automatic.task().pendingRows());
     }
 
+    /** Returns the number of rows read to build the indexes of the schema since their files were opened. May wait for a batch. */
+    public long rowsRead() {
+        return task == null ? 0 : task.rowsRead();
+    }
+
     /** Returns whether the first attempt to open the indexes of the schema has yet to end. */
     public boolean isOpening() {
         return task != null && task.isOpening();
