@@ -111,7 +111,7 @@ def test_forked_children_write_through_an_inherited_client(grape_client):
 
 
 def test_forked_child_keeps_the_node_after_its_parent_exits(tmp_path):
-    script = HOLD.replace("print(", "os.fork() and os._exit(0); input(); print(").replace("sys;", "os, sys;")
+    script = HOLD.replace("print(", "import os; os.fork() and os._exit(0); input(); print(")
     with subprocess.Popen([sys.executable, "-c", script, tmp_path], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as parent:
         parent.wait()
         banner = (tmp_path / "local/banner").read_text()
