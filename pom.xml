@@ -26,6 +26,7 @@
     <modules>
         <module>platform</module>
         <module>codecs</module>
+        <module>common</module>
         <module>model</module>
         <module>transport</module>
         <module>raft</module>
@@ -48,6 +49,8 @@
         <maven.compiler.testRelease>25</maven.compiler.testRelease>
         <!-- The client and its dependencies run inside applications, which may use an older JDK. -->
         <grape.client.release>21</grape.client.release>
+        <!-- When the source and javadoc jars are built. "verify" ends before this phase. -->
+        <grape.docs.phase>install</grape.docs.phase>
         <grape.root>${maven.multiModuleProjectDirectory}</grape.root>
 
         <!-- The test level, which the extended and slow profiles replace; see CONTRIBUTING.md. -->
@@ -131,6 +134,7 @@
         <dependencies>
             <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-common</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-model</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-mapping</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-ingest</artifactId><version>${project.version}</version></dependency>
@@ -140,8 +144,10 @@
             <dependency><groupId>io.grape</groupId><artifactId>grape-shards</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-vectors</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId><version>${project.version}</version></dependency>
-            <dependency><groupId>io.grape</groupId><artifactId>grape-query</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-engine</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-durability</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-reads</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-cluster</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-runtime</artifactId><version>${project.version}</version></dependency>
@@ -304,7 +310,7 @@
                     <artifactId>maven-source-plugin</artifactId>
                     <version>3.4.0</version>
                     <executions>
-                        <execution><goals><goal>jar-no-fork</goal></goals></execution>
+                        <execution><phase>${grape.docs.phase}</phase><goals><goal>jar-no-fork</goal></goals></execution>
                     </executions>
                 </plugin>
                 <plugin>
@@ -330,7 +336,7 @@
                         </additionalJOptions>
                     </configuration>
                     <executions>
-                        <execution><goals><goal>jar</goal></goals></execution>
+                        <execution><phase>${grape.docs.phase}</phase><goals><goal>jar</goal></goals></execution>
                     </executions>
                 </plugin>
                 <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
@@ -546,6 +552,17 @@
                     </plugin>
                     <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId></plugin>
                     <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId></plugin>
+                    <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
+                    <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-install-plugin</artifactId>
+                        <executions>
+                            <!-- The default execution would run before the two plugins above have attached their jars. -->
+                            <execution><id>default-install</id><phase>none</phase></execution>
+                            <execution><id>install-with-docs</id><phase>install</phase><goals><goal>install</goal></goals></execution>
+                        </executions>
+                    </plugin>
                 </plugins>
             </build>
         </profile>
@@ -587,6 +604,7 @@
                 <skipTests>true</skipTests>
                 <jacoco.skip>true</jacoco.skip>
                 <assembly.skipAssembly>true</assembly.skipAssembly>
+                <grape.docs.phase>package</grape.docs.phase>
             </properties>
             <build>
                 <directory>${project.basedir}/target/checks</directory>
@@ -612,8 +630,6 @@
                             <execution><id>default-testCompile</id><phase>none</phase></execution>
                         </executions>
                     </plugin>
-                    <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
-                    <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
                     <plugin>
                         <groupId>com.diffplug.spotless</groupId>
                         <artifactId>spotless-maven-plugin</artifactId>

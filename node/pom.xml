@@ -13,8 +13,10 @@
     <name>Grape node</name>
     <description>The parts of a Grape server</description>
     <modules>
-        <module>query</module>
+        <module>engine</module>
         <module>store</module>
+        <module>durability</module>
+        <module>reads</module>
         <module>cluster</module>
         <module>server</module>
         <module>runtime</module>

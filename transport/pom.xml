@@ -19,6 +19,7 @@
         <!-- Needed only at compile time, for @HotPath. -->
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-common</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId></dependency>

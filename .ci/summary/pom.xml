@@ -21,6 +21,7 @@
         <!-- The shipped modules, whose coverage is reported. -->
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-common</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-model</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-transport</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId></dependency>
@@ -30,8 +31,10 @@
         <dependency><groupId>io.grape</groupId><artifactId>grape-mapping</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-ingest</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-backup</artifactId></dependency>
-        <dependency><groupId>io.grape</groupId><artifactId>grape-query</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-engine</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-durability</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-reads</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-cluster</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-runtime</artifactId></dependency>

@@ -43,6 +43,33 @@
     </dependencies>
     <build>
         <plugins>
+            <!-- The client and its modules need Java 21, so the batching that they share with the connector is compiled again. -->
+            <plugin>
+                <artifactId>maven-compiler-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>default-compile</id>
+                        <configuration>
+                            <compileSourceRoots>
+                                <root>${project.build.sourceDirectory}</root>
+                                <root>${grape.root}/common/src/main/java</root>
+                            </compileSourceRoots>
+                            <includes>
+                                <include>io/grape/spark/**/*.java</include>
+                                <include>io/grape/common/BoundedBatch.java</include>
+                            </includes>
+                            <implicit>none</implicit>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <artifactId>maven-javadoc-plugin</artifactId>
+                <configuration>
+                    <sourcepath>${project.build.sourceDirectory};${grape.root}/common/src/main/java</sourcepath>
+                    <sourceFileIncludes><include>io/grape/spark/**/*.java</include></sourceFileIncludes>
+                </configuration>
+            </plugin>
             <!-- The jar is built and shaded before the tests, which submit it to Spark. -->
             <plugin>
                 <artifactId>maven-jar-plugin</artifactId>
@@ -75,6 +102,7 @@
                                 </includes>
                             </artifactSet>
                             <relocations>
+                                <relocation><pattern>io.grape.common</pattern><shadedPattern>io.grape.spark.shaded.io.grape.common</shadedPattern></relocation>
                                 <relocation><pattern>com.google</pattern><shadedPattern>io.grape.spark.shaded.com.google</shadedPattern></relocation>
                                 <relocation><pattern>io.grpc</pattern><shadedPattern>io.grape.spark.shaded.io.grpc</shadedPattern></relocation>
                                 <relocation><pattern>io.perfmark</pattern><shadedPattern>io.grape.spark.shaded.io.perfmark</shadedPattern></relocation>

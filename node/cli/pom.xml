@@ -22,7 +22,7 @@
         <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-cluster</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId></dependency>
-        <dependency><groupId>io.grape</groupId><artifactId>grape-query</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-engine</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-vectors</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>

@@ -16,6 +16,8 @@
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-durability</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-reads</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>

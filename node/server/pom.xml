@@ -53,6 +53,7 @@
             <dependencies>
                 <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
                 <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+                <dependency><groupId>io.grape</groupId><artifactId>grape-reads</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
             </dependencies>
         </profile>
     </profiles>

@@ -10,18 +10,19 @@
     </parent>
     <artifactId>grape-store</artifactId>
     <name>Grape store</name>
-    <description>The replicated state machine: collections, reads, writes and checkpoints</description>
+    <description>The replicated state machine: collections and writes</description>
     <properties>
         <grape.module.name>io.grape.store</grape.module.name>
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-common</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-model</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-shards</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-vectors</artifactId></dependency>
-        <dependency><groupId>io.grape</groupId><artifactId>grape-query</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-engine</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
         <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId></dependency>
         <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></dependency>

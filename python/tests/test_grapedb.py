@@ -1,6 +1,7 @@
 """Tests the installed wheel. .ci/test-wheel runs them without Java on the path."""
 
 import asyncio
+import json
 import multiprocessing
 import os
 import re
@@ -16,7 +17,7 @@ import pytest
 from qdrant_client import AsyncQdrantClient, QdrantClient, models
 
 import grapedb
-from grapedb import _distribution
+from grapedb import _distribution, _locks
 
 ROOT = Path(__file__).parents[2]
 GRAPE = Path(sys.executable).with_name("grape")
@@ -110,13 +111,36 @@ def test_forked_children_write_through_an_inherited_client(grape_client):
     assert grape_client.count("points").count == 3
 
 
+def test_address_file_is_private_and_never_outlives_its_node(tmp_path):
+    file = tmp_path / "local/address.json"
+    with grapedb.start(tmp_path) as node:
+        killed = node.pid
+        assert file.stat().st_mode & 0o777 == 0o600
+        os.kill(killed, signal.SIGKILL)
+        wait_until(lambda: not is_running(tmp_path))
+        assert node.pid != killed
+        assert json.loads(file.read_text()) == {"pid": node.pid, "url": node.url, "grpc_port": node.grpc_port}
+    assert not file.exists()
+
+
+def test_running_node_of_an_earlier_release_is_reported(tmp_path):
+    (tmp_path / "local").mkdir()
+    (tmp_path / "local/banner").touch()
+    with (
+        _locks.locked(_locks.open_private(tmp_path / "local/clients.lock"), exclusive=False),
+        _locks.locked(_locks.open_private(tmp_path / "local/running.lock"), exclusive=True),
+        pytest.raises(grapedb.GrapeError, match="earlier release"),
+    ):
+        grapedb.start(tmp_path)
+
+
 def test_forked_child_keeps_the_node_after_its_parent_exits(tmp_path):
     script = HOLD.replace("print(", "import os; os.fork() and os._exit(0); input(); print(")
     with subprocess.Popen([sys.executable, "-c", script, tmp_path], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as parent:
         parent.wait()
-        banner = (tmp_path / "local/banner").read_text()
+        address = json.loads((tmp_path / "local/address.json").read_text())
         with grapedb.start(tmp_path) as node:
-            assert f"(pid {node.pid})" in banner
+            assert node.pid == address["pid"]
         assert is_running(tmp_path)
     wait_until(lambda: not is_running(tmp_path))
 

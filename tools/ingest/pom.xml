@@ -19,7 +19,7 @@
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-mapping</artifactId></dependency>
         <!-- Nodes cannot search a pinned state, so an export evaluates its filter itself. -->
-        <dependency><groupId>io.grape</groupId><artifactId>grape-query</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-engine</artifactId></dependency>
         <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
         <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>

@@ -36,7 +36,7 @@ def connect(
     names_server = bool(options.get("url") or options.get("host"))
     if is_url or names_server:
         if config is not None or (names_server and path is not None):
-            raise GrapeError("give either the address of one server, or a directory and its config")
+            raise GrapeError("give one address of a server, and omit the directory and config, which apply only to a local node")
         from grapedb._client import RemoteClient
 
         return RemoteClient({**options, "url": path} if is_url else options)

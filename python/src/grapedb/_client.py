@@ -33,6 +33,7 @@ class Client(QdrantClient):
 
     # Every method of QdrantClient delegates to this attribute. A forked child must not share its parent's sockets, and a
     # restarted node has a new address and key. One assignment replaces the connection, because a lock would not survive a fork.
+    # This attribute and _init_options are private, which is why pyproject.toml bounds the version of qdrant-client.
     @property
     def _client(self) -> Any:
         identity, remote = self._connection

@@ -6,9 +6,10 @@ The processes that share a directory coordinate through the files in its subdire
 ``clients.lock``   Each client holds a shared lock. The node waits for the exclusive one, and keeps it while it exits.
 ``running.lock``   Locked from the launch of the node until its process has ended.
 ``start.lock``     Locked by the client that starts the node, or waits for its start.
-``banner``         The node's standard output, with its addresses.
+``address.json``   The node's process id and addresses, which it writes once it accepts requests.
 ``api.key``        The key, which is new at every start.
 ``settings.json``  The user's settings at the last successful start. ``grape.yaml`` adds those of a local node.
+``node.out``       The node's standard output.
 ``node.log``       The node's log. That of the previous start is ``node.log.1``.
 =================  =====================================================================================================
 """
@@ -33,7 +34,6 @@ from grapedb import _distribution, _locks
 
 _POLL_SECONDS = 0.01
 _EXIT_TIMEOUT_SECONDS = 60
-_BANNER = re.compile(r"^node .*\(pid (\d+)\)$.*^http +(\S+)$.*^grpc +\S+:(\d+)$.*^sync ", re.MULTILINE | re.DOTALL)
 _DEFAULT_SETTINGS = {
     "aeron": {"plain-text-peers": False},
     "http": {"port": 0, "grpc-port": 0},
@@ -200,8 +200,18 @@ class Node:
 
     def _read_address(self) -> _Address | None:
         # Once the node has gone, its ports may belong to another user, who must not receive requests.
-        banner = _BANNER.search((self._files / "banner").read_text("utf-8", "replace")) if self._is_running() else None
-        return banner and _Address(int(banner[1]), banner[2], int(banner[3]), (self._files / "api.key").read_text())
+        if not self._is_running():
+            return None
+        try:
+            address = json.loads((self._files / "address.json").read_bytes())
+        except FileNotFoundError:
+            # Only a node that grapedb 0.5 launched has this file. Waiting for its address would never end.
+            if (self._files / "banner").exists():
+                raise GrapeError(f"the node of {self.path} runs an earlier release; close its other clients first") from None
+            return None
+        if "url" not in address:
+            raise GrapeError(f"the node of {self.path} serves no HTTP; remove http.enabled from config")
+        return _Address(address["pid"], address["url"], address["grpc_port"], (self._files / "api.key").read_text())
 
     def _start(self, wanted: dict[str, Any] | None, while_starting: Callable[[], object]) -> _Address:
         """Launches the node unless it is running, and waits until it accepts requests."""
@@ -251,6 +261,9 @@ class Node:
         environment = _distribution.environment({**environment, "GRAPE_SERVER_API_KEY": key})
         if (self._files / "node.log").exists():
             (self._files / "node.log").replace(self._files / "node.log.1")
+        # A node that was killed leaves its address behind, which must be gone before the next one counts as running.
+        for name in ("address.json", "banner"):
+            (self._files / name).unlink(missing_ok=True)
 
         with ExitStack() as stack:
 
@@ -261,15 +274,15 @@ class Node:
 
             os.write(create("api.key"), key.encode())
             os.write(create("grape.yaml"), json.dumps(config, ensure_ascii=False).encode())
-            banner, log, running = create("banner"), create("node.log"), create("running.lock")
+            output, log, running = create("node.out"), create("node.log"), create("running.lock")
             _locks.lock(running, exclusive=True)
-            serve = ["serve", "--config", "grape.yaml", "--port", "0", "--clients-lock", "clients.lock"]
+            serve = ["serve", "--config", "grape.yaml", "--port", "0", "--clients-lock", "clients.lock", "--address-file", "address.json"]
             command = ["/bin/sh", "-c", _SUPERVISOR, str(self.path) if self._is_temporary else ""]
             # In a session of its own, the node does not receive the Ctrl-C of one client's terminal.
             subprocess.run(
                 [*command, *_distribution.LAUNCHER, *serve],
                 stdin=subprocess.DEVNULL,
-                stdout=banner,
+                stdout=output,
                 stderr=log,
                 pass_fds=[running],
                 cwd=self._files,
@@ -280,6 +293,6 @@ class Node:
 
     def _failure(self) -> GrapeError:
         # The JVM reports its own failures on standard output.
-        lines = "".join((self._files / name).read_text("utf-8", "replace") for name in ("banner", "node.log")).splitlines()
+        lines = "".join((self._files / name).read_text("utf-8", "replace") for name in ("node.out", "node.log")).splitlines()
         causes = [line for line in lines if not re.match(r"\S+ INFO |WARNING: Using incubator|\s", line)]
         return GrapeError(f"the node of {self.path} did not start: {'; '.join(causes[-4:])}")

@@ -74,17 +74,18 @@
             <validValue name="ABANDON_GROUP" description="Abandon a group that owns no shards and has lost its quorum">8</validValue>
             <validValue name="ADOPT_GROUP" description="Make the node the home of a group whose home node has another group">9</validValue>
             <validValue name="ASSIGN_NON_VOTERS" description="Set the nodes that should hold a copy of the group without a vote">10</validValue>
-            <validValue name="USE_AUTOMATIC_LAYOUT" description="Let the settings decide when groups are added">11</validValue>
+            <validValue name="USE_AUTOMATIC_LAYOUT" description="Add groups once the nodes outnumber the replicas">11</validValue>
             <validValue name="USE_FULL_COPIES" description="Keep one data group, and copy it to every node">12</validValue>
             <validValue name="USE_PARTITIONS" description="Give every node a data group">13</validValue>
+            <validValue name="USE_FIXED_GROUPS" description="Keep the data groups of the bootstrap; from feature version 6">14</validValue>
         </enum>
         <enum name="PlacementOperation" encodingType="uint8" description="Placement change requested by an operator">
             <validValue name="MOVE_REPLICA" description="Move one replica between nodes; a node id of -1 only adds or only removes a replica">0</validValue>
             <validValue name="DRAIN_NODE" description="Move all replicas off a node">1</validValue>
             <validValue name="CANCEL_DRAIN" description="Allow the node to host replicas again">2</validValue>
             <validValue name="REPLACE_NODE" description="Move all replicas of a node, which may be down, to one other node">3</validValue>
-            <validValue name="PARTITION" description="Give every node a data group; requires feature version 5">4</validValue>
-            <validValue name="UNPARTITION" description="Merge the data groups, and copy the result to every node; requires feature version 5">5</validValue>
+            <validValue name="PARTITION" description="Give every node a data group">4</validValue>
+            <validValue name="UNPARTITION" description="Merge the data groups, and copy the result to every node">5</validValue>
         </enum>
         <enum name="ReplicaRole" encodingType="uint8" description="Role of a node in a group">
             <validValue name="VOTER" description="Voting member">0</validValue>
@@ -674,7 +675,7 @@
         <field name="supportedFeatureVersion" id="21" type="int32" description="Highest feature version that the node supports"/>
         <field name="clusterUid" id="40" type="int64" description="Random identifier of the cluster, or 0 until it has been assigned"/>
         <field name="lastBackupMs" id="60" type="int64" description="When the last backup succeeded, in ms since the epoch, or 0"/>
-        <field name="layout" id="61" type="uint8" sinceVersion="7" description="How the data is divided: 0 = automatic, 1 = full copies, 2 = partitioned"/>
+        <field name="layout" id="61" type="uint8" sinceVersion="7" description="How the data is divided: 0 = automatic, 1 = full copies, 2 = partitioned, 3 = fixed"/>
         <field name="diskBytes" id="62" type="int64" sinceVersion="7" description="Size of the replica's stores; for the metadata group, of all stores on the node"/>
         <field name="diskLimitBytes" id="63" type="int64" sinceVersion="7" description="Size that all stores on the node may reach"/>
         <field name="memoryBytes" id="64" type="int64" sinceVersion="7" description="Estimate of the memory that those stores need for fast searches"/>

@@ -4,7 +4,6 @@
 {{- $replicas := int .Values.replicas }}
 {{- $founders := int .Values.initialMembers }}
 {{- $size := include "grape.mib" (list "storage.size" .Values.storage.size) | int64 }}
-{{- $guide := "see docs/how-to/backup.md#move-to-the-helm-chart" }}
 
 {{- if lt $replicas $founders }}
 {{- fail (printf "replicas is %d, but the cluster needs all of its %d initial members; raise it, or install a trial with initialMembers=1" $replicas $founders) }}
@@ -16,7 +15,7 @@
 {{- with lookup "apps/v1" "StatefulSet" $namespace $name }}
 {{- $installed := dig "metadata" "annotations" "grape.io/initial-members" "" . }}
 {{- if not $installed }}
-{{- fail (printf "the StatefulSet %s was not created by this chart; choose another release name, or %s" $name $guide) }}
+{{- fail (printf "the StatefulSet %s was not created by this chart; choose another release name" $name) }}
 {{- end }}
 {{- if ne (int $installed) $founders }}
 {{- fail (printf "initialMembers is %d, but the cluster was founded with %s; set it to that, and change only replicas" $founders $installed) }}
@@ -32,11 +31,4 @@
 {{- if lt (include "grape.mib" (list "the claimed size" $claimed) | int64) $size }}
 {{- fail (printf "storage.size is %v, but %s has only %s; set it to that, or enlarge the volume claims" $.Values.storage.size .metadata.name $claimed) }}
 {{- end }}
-{{- end }}
-
-{{- if and .Release.IsInstall (lookup "v1" "Pod" $namespace (printf "%s-%d" $name $replicas)) }}
-{{- fail (printf "replicas is %d, which would stop the pod %s-%d; set it to the current number of pods" $replicas $name $replicas) }}
-{{- end }}
-{{- if and (not .Values.existingSecret) (dig "data" "node.pem" "" (lookup "v1" "Secret" $namespace $name)) }}
-{{- fail (printf "the Secret %s holds the certificate of an existing cluster; set existingSecret=%s, and %s" $name $name $guide) }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{- /*
-The names, the selector and the volume claims equal those of the manifest of 0.4.0, whose pods and volumes the chart adopts.
+The names, the selector and the volume claims must not change, because an upgrade keeps the pods and volumes.
 The pod template must not depend on replicas, or scaling would restart every pod.
 */ -}}
 {{- $name := include "grape.name" . }}
@@ -139,7 +139,7 @@ spec:
                     - { key: node.pem, path: node.pem }
                     - { key: node.key, path: node.key }
                     - { key: keys.yaml, path: keys.yaml }
-              # Read only when a pod joins. A cluster of 0.4.0 cannot have one until it is upgraded.
+              # Read only when a pod joins, so an existing Secret may lack it.
               - secret:
                   name: {{ include "grape.secret" . }}
                   optional: true

@@ -2,55 +2,47 @@ package io.grape.client;
 
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
-import io.grape.client.collection.Position;
 import io.grape.client.collection.WriteResult;
-import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
-import io.grape.client.internal.session.ReplyHandler;
+import io.grape.client.internal.routing.RequestValidator;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.WriteReplyDecoder;
-import io.grape.model.ModelException;
-import io.grape.model.PayloadPath;
-import io.grape.model.Payloads;
-import io.grape.model.schema.VectorColumn;
-import io.grape.model.update.Updates;
-import io.grape.model.update.WriteExpiry;
-import io.grape.model.update.WriteVectors;
-import io.grape.shards.ShardTable;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import org.agrona.DirectBuffer;
-import org.agrona.collections.Int2ObjectHashMap;
-import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
+import io.grape.common.NonBlocking;
+import io.grape.model.Point;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bulk-loads points by collecting them into one batch per Raft group and keeping several batches in flight.
+ * Streams upserts and deletes into a collection. It sends a batch when that is full or has waited for the linger time.
  *
  * <pre>{@code
- * try (var ingestor = new BatchIngestor(client, films, 256, 8, listener)) {
+ * try (var ingestor = new BatchIngestor(client, films.info())) {
  *     for (Film film : source) {
- *         ingestor.add(film.id(), film.embedding(), null);
+ *         ingestor.add(Point.of(film.id(), film.embedding()));
  *     }
  * }
  * }</pre>
  *
- * <p>{@link #add} applies backpressure by blocking while the maximum number of batches is in flight. Once a batch has
- * been sent, its failure is reported to the {@link Listener} and counted by {@link #failed()}, and {@link #close} then throws. A
- * point with an invalid vector or payload is sent in a batch of its own, so that it fails alone.
+ * <p>If one call returns before another for the same id and shard key begins, their writes are applied in that order. A
+ * write whose outcome is unknown is never applied after a later one that was acknowledged. Different ids are not ordered.
  *
- * <p>Retries can reorder batches. To guarantee that a later write to an id overwrites an earlier one, call
- * {@link #flush} between them.
+ * <p>A call copies its point. It then either throws, having added nothing, or the write gets exactly one outcome: through
+ * the returned future, or else through the {@link Listener}. An invalid point fails alone, and {@link #close} throws if any
+ * write has failed. Outcomes arrive on the client's polling thread, so listeners and dependent stages must not block.
  *
- * <p>Not thread-safe, except for {@link #acknowledged()} and {@link #failed()}.
+ * <p>Thread-safe. Does not keep the JVM alive, so close it before the program ends. See docs/how-to/streaming.md.
  */
 public final class BatchIngestor implements AutoCloseable {
-    /** Receives the outcome of each batch. Methods are called on the client's polling thread and must not block. */
+    /**
+     * Receives the outcomes of {@link #add(long, float[], byte[])}. Methods are called on the client's polling thread and must
+     * not block.
+     */
     public interface Listener {
         /**
          * Called when a batch has been committed.
@@ -62,7 +54,7 @@ public final class BatchIngestor implements AutoCloseable {
         void onAcknowledged(long[] ids, int count, WriteResult result);
 
         /**
-         * Called when a batch has failed. After {@code TIMED_OUT}, the batch may or may not have been applied.
+         * Called when points have failed. After {@code TIMED_OUT}, they may or may not have been applied.
          *
          * @param ids numeric ids of the points; the array is reused after this call
          * @param count number of valid elements in {@code ids}
@@ -71,252 +63,227 @@ public final class BatchIngestor implements AutoCloseable {
         void onFailed(long[] ids, int count, GrapeException error);
     }
 
+    /** The options of an ingestor. A value that is out of range throws {@code INVALID_CONFIGURATION}. */
+    public static final class Builder {
+        private final GrapeClient client;
+        private final CollectionInfo collection;
+        private long lingerNs = TimeUnit.MILLISECONDS.toNanos(2);
+        private int batchPoints = 1024;
+        private int maxBatchesInFlight = 8;
+        private long maxBufferedBytes = 32 << 20;
+        private long maxBlockNs;
+        private @Nullable Listener listener;
+
+        private Builder(GrapeClient client, CollectionInfo collection) {
+            this.client = client;
+            this.collection = collection;
+            this.maxBlockNs =
+                    Math.max(TimeUnit.MINUTES.toNanos(1), 2 * client.router().timeoutNs());
+        }
+
+        /** Sets how long a write waits for others to share its batch. The default is 2 ms. */
+        public Builder linger(Duration value) {
+            lingerNs = atLeast(0, "linger in nanoseconds", TimeUnit.NANOSECONDS.convert(value));
+            return this;
+        }
+
+        /** Sets the maximum writes per batch. The default is 1,024. The limits of the cluster and of strict mode also apply. */
+        public Builder batchPoints(int value) {
+            batchPoints = (int) atLeast(1, "batchPoints", value);
+            return this;
+        }
+
+        /** Sets the maximum number of batches that await a reply. The default is 8. */
+        public Builder maxBatchesInFlight(int value) {
+            maxBatchesInFlight = (int) atLeast(1, "maxBatchesInFlight", value);
+            return this;
+        }
+
+        /** Sets the memory of the writes without an outcome at which further calls block. The default is 32 MiB. */
+        public Builder maxBufferedBytes(long value) {
+            maxBufferedBytes = atLeast(1, "maxBufferedBytes", value);
+            return this;
+        }
+
+        /** Sets how long a call waits for memory. The default is a minute, or two request timeouts if that is longer. */
+        public Builder maxBlock(Duration value) {
+            maxBlockNs = atLeast(0, "maxBlock in nanoseconds", TimeUnit.NANOSECONDS.convert(value));
+            return this;
+        }
+
+        /** Sets the receiver of the outcomes of {@link BatchIngestor#add(long, float[], byte[])}. */
+        public Builder listener(Listener value) {
+            listener = value;
+            return this;
+        }
+
+        /** Creates the ingestor. */
+        public BatchIngestor build() {
+            return new BatchIngestor(this);
+        }
+
+        private static long atLeast(long min, String option, long value) {
+            if (value < min) {
+                throw new GrapeException(
+                        ErrorCode.INVALID_CONFIGURATION, option + " must be at least " + min + ", but was " + value);
+            }
+            return value;
+        }
+    }
+
     private final RequestRouter router;
     private final CollectionInfo collection;
-    private final int batchPoints;
-    private final int maxBatchesInFlight;
-    private final Listener listener;
-    /** The batch being filled for each group id, created on first use. */
-    private final Int2ObjectHashMap<PointBatch> batches = new Int2ObjectHashMap<>();
-
-    private final Semaphore permits;
-    private final ManyToManyConcurrentArrayQueue<PendingBatch> freeList;
-    private final AtomicLong acknowledged = new AtomicLong();
-    private final AtomicLong failed = new AtomicLong();
-    private final AtomicReference<@Nullable GrapeException> firstFailure = new AtomicReference<>();
+    private final int dimension;
+    private final long maxBlockNs;
+    private final WriteQueue queue;
+    private final IngestOutcomes outcomes;
+    private final Runnable startSender;
 
     /**
-     * Creates an ingestor for one collection.
+     * Creates an ingestor with the default options.
      *
      * @param client the client that sends the batches; not closed by {@link #close}
-     * @param collection the target collection
-     * @param batchPoints target number of points per batch, at least 1; reduced as needed to stay within the
-     *     cluster's limits
-     * @param maxBatchesInFlight maximum number of batches awaiting a response, at least 1
-     * @param listener receives the outcome of each batch
-     * @throws GrapeException with {@code INVALID_CONFIGURATION} if either limit is less than 1
+     * @param collection the target, which stays the same if its name or an alias moves
      */
+    public BatchIngestor(GrapeClient client, CollectionInfo collection) {
+        this(builder(client, collection));
+    }
+
+    /** Creates an ingestor with three options of the {@link Builder}. */
     public BatchIngestor(
             GrapeClient client, CollectionInfo collection, int batchPoints, int maxBatchesInFlight, Listener listener) {
-        if (batchPoints < 1 || maxBatchesInFlight < 1) {
-            throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION,
-                    "batchPoints and maxBatchesInFlight must be at least 1, but were " + batchPoints + " and "
-                            + maxBatchesInFlight);
-        }
-        this.router = client.router();
-        this.collection = collection;
-        this.batchPoints = Math.min(batchPoints, client.maxBatchPoints());
-        this.maxBatchesInFlight = maxBatchesInFlight;
-        this.listener = listener;
-        this.permits = new Semaphore(maxBatchesInFlight);
-        this.freeList = new ManyToManyConcurrentArrayQueue<>(Math.max(2, maxBatchesInFlight));
+        this(builder(client, collection)
+                .batchPoints(batchPoints)
+                .maxBatchesInFlight(maxBatchesInFlight)
+                .listener(listener));
+    }
+
+    private BatchIngestor(Builder options) {
+        router = options.client.router();
+        collection = options.collection;
+        dimension = collection.dimension();
+        maxBlockNs = options.maxBlockNs;
+        queue = new WriteQueue(
+                router, options.batchPoints, options.maxBatchesInFlight, options.lingerNs, options.maxBufferedBytes);
+        outcomes = new IngestOutcomes(options.listener);
+        startSender = new BatchSender(options.client, collection, queue, outcomes::report)::start;
+    }
+
+    /** Returns the default options, for the same arguments as {@link #BatchIngestor(GrapeClient, CollectionInfo)}. */
+    public static Builder builder(GrapeClient client, CollectionInfo collection) {
+        return new Builder(client, collection);
     }
 
     /**
-     * Adds a point, and sends its batch if that is now full. Blocks if too many batches are in flight.
-     *
-     * <p>A batch that cannot be submitted is retained for a later {@code add} or {@link #flush}. It may or may not
-     * include this point, so add the point again after {@code BACK_PRESSURE}.
+     * Inserts or replaces a point that has only the default dense vector, without allocating. Blocks like {@link #add(Point)}.
      *
      * @param id unsigned numeric id
      * @param vector vector with the collection's dimension; copied
      * @param payload JSON object in UTF-8, or {@code null}; copied
-     * @throws GrapeException with {@code DIMENSION_MISMATCH} or {@code PAYLOAD_TOO_LARGE} if the point is invalid and
-     *     was not added, or with {@code BACK_PRESSURE} or {@code CLIENT_CLOSED} if a batch could not be submitted
+     * @throws GrapeException like {@link #add(Point)}, or with {@code DIMENSION_MISMATCH}, {@code UNKNOWN_VECTOR} or
+     *     {@code PAYLOAD_TOO_LARGE} if the point does not fit the collection or a message
      */
     public void add(long id, float[] vector, byte @Nullable [] payload) {
-        int payloadLength = payload == null ? 0 : payload.length;
-        ShardTable table = router.table();
-        PointBatch batch = batchFor(table.groupOf(table.shardOf(collection.id(), 0, id)));
-        // The batch may already be full if an earlier attempt to submit it failed.
-        if (batch.size() >= batchPoints
-                || !fitsInMessage(batch.size() + 1, (long) batch.payloadBytes() + payloadLength)) {
-            int maxBytes = router.maxEntryBytes();
-            if (PointBatch.encodedLength(1, collection.dimension(), payloadLength) > maxBytes) {
-                throw new GrapeException(
-                        ErrorCode.PAYLOAD_TOO_LARGE,
-                        "point " + Long.toUnsignedString(id) + " with its payload of " + payloadLength
-                                + " bytes exceeds the maximum point size of " + maxBytes
-                                + " bytes; use a smaller payload");
-            }
-            send(batch);
+        if (vector.length != dimension || dimension == 0) {
+            RequestValidator.checkVector(
+                    "point " + Long.toUnsignedString(id), vector.length, collection, Vector.DEFAULT_NAME);
         }
-        if (!isValid(vector, payload)) {
-            // The leader words the error, and the listener receives it on its usual thread.
-            send(new PointBatch(collection.dimension()).add(id, vector, payload));
-            return;
+        if (payload != null && PointBatch.encodedLength(1, dimension, payload.length) > router.maxEntryBytes()) {
+            throw new GrapeException(
+                    ErrorCode.PAYLOAD_TOO_LARGE,
+                    "point " + Long.toUnsignedString(id) + " with its payload of " + payload.length
+                            + " bytes exceeds the maximum point size of " + router.maxEntryBytes()
+                            + " bytes; use a smaller payload");
         }
-        batch.add(id, vector, payload);
-        if (batch.size() >= batchPoints) {
-            send(batch);
-        }
-    }
-
-    private boolean isValid(float[] vector, byte @Nullable [] payload) {
-        double squaredNorm = 0;
-        for (float component : vector) {
-            squaredNorm += (double) component * component;
-        }
-        VectorColumn column = collection.schema().denseDefault();
-        if (!(squaredNorm <= Updates.MAX_NORM * Updates.MAX_NORM)
-                || (column != null && !WriteVectors.fits(vector, vector.length, column.spec()))) {
-            return false;
-        }
-        try {
-            if (payload != null && payload.length > 0) {
-                Payloads.checkText(payload);
-                PayloadPath expiryField = collection.schema().expiryField();
-                if (expiryField != null) {
-                    WriteExpiry.check(Payloads.parse(payload), expiryField);
-                }
-            }
-            return true;
-        } catch (ModelException invalid) {
-            return false;
-        }
-    }
-
-    private PointBatch batchFor(int group) {
-        PointBatch batch = batches.get(group);
-        if (batch == null) {
-            batch = new PointBatch(collection.dimension());
-            batches.put(group, batch);
-        }
-        return batch;
-    }
-
-    private boolean fitsInMessage(int points, long payloadBytes) {
-        return PointBatch.encodedLength(points, collection.dimension(), payloadBytes)
-                <= Math.min(MessageLimits.PART_BYTES, router.core().maxMessageLength());
-    }
-
-    private void send(PointBatch batch) {
-        if (batch.isEmpty()) {
-            return;
-        }
-        router.checkNotPollingThread();
-        acquirePermits(1);
-        PendingBatch pending = freeList.poll();
-        if (pending == null) {
-            pending = new PendingBatch(batchPoints);
-        }
-        pending.copyIds(batch);
-        boolean isSubmitted = false;
-        try {
-            router.upsert(collection, batch, pending);
-            isSubmitted = true;
-        } finally {
-            if (!isSubmitted) {
-                release(pending);
-            }
-        }
-        batch.clear();
-    }
-
-    private void release(PendingBatch pending) {
-        freeList.offer(pending);
-        permits.release();
-    }
-
-    /** A pooled reply handler that retains the ids of an in-flight batch. */
-    private final class PendingBatch implements ReplyHandler {
-        private final long[] ids;
-        private int count;
-        /** Per-group commit positions. Empty unless a shard table change caused the batch to be split. */
-        private final List<Position> positions = new ArrayList<>(0);
-
-        PendingBatch(int capacity) {
-            ids = new long[capacity];
-        }
-
-        void copyIds(PointBatch points) {
-            count = points.size();
-            positions.clear();
-            for (int i = 0; i < count; i++) {
-                ids[i] = points.id(i);
-            }
-        }
-
-        @Override
-        public void onPart(int groupId, long index) {
-            positions.add(new Position(groupId, index));
-        }
-
-        @Override
-        public void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
-            if (templateId != WriteReplyDecoder.TEMPLATE_ID) {
-                onError(new GrapeException(
-                        ErrorCode.INTERNAL, "unexpected reply template " + templateId + " for an upsert"));
-                return;
-            }
-            try {
-                acknowledged.addAndGet(count);
-                listener.onAcknowledged(ids, count, ReplyDecoder.upsert(buffer, offset, positions));
-            } finally {
-                release(this);
-            }
-        }
-
-        @Override
-        public void onError(GrapeException error) {
-            try {
-                firstFailure.compareAndSet(null, error);
-                failed.addAndGet(count);
-                listener.onFailed(ids, count, error);
-            } finally {
-                release(this);
-            }
-        }
+        PendingWrite write = queue.spare();
+        write.idLow = id;
+        write.shard = router.table().shardOf(collection.id(), 0, id);
+        write.copyPlain(vector, payload);
+        enqueue(write);
     }
 
     /**
-     * Sends all buffered points and waits until every batch has succeeded or failed.
+     * Inserts or replaces a point. Blocks while the memory is full, except on the polling thread.
      *
-     * @throws GrapeException with {@code BACK_PRESSURE} or {@code CLIENT_CLOSED} if a batch could not be submitted,
-     *     or with {@code BACK_PRESSURE} if the thread is interrupted
+     * @return a future for the result of the point's batch, which fails if the point is invalid; cancelling it has no effect
+     * @throws GrapeException with {@code BACK_PRESSURE} if the memory stays full or the wait is interrupted, or
+     *     {@code CLIENT_CLOSED} if the ingestor or its client is closed
+     */
+    public CompletableFuture<WriteResult> add(Point point) {
+        return submit(null, point.id(), point);
+    }
+
+    /** Like {@link #add(Point)}, under an existing shard key. */
+    public CompletableFuture<WriteResult> add(ShardKey key, Point point) {
+        return submit(key, point.id(), point);
+    }
+
+    /** Deletes a point if it exists. Is ordered with the upserts, and otherwise behaves like {@link #add(Point)}. */
+    public CompletableFuture<WriteResult> delete(PointId id) {
+        return submit(null, id, null);
+    }
+
+    /** Like {@link #delete(PointId)}, under an existing shard key. */
+    public CompletableFuture<WriteResult> delete(ShardKey key, PointId id) {
+        return submit(key, id, null);
+    }
+
+    private CompletableFuture<WriteResult> submit(@Nullable ShardKey key, PointId id, @Nullable Point point) {
+        PointId routingId = key == null ? id : new StoredIds(key).keyRecord();
+        int shard = router.table().shardOf(collection.id(), routingId.high(), routingId.low());
+        var future = new CompletableFuture<WriteResult>();
+        PendingWrite write = PendingWrite.delete(key, id, future);
+        write.shard = shard;
+        if (point != null) {
+            write.copy(point, dimension);
+        }
+        enqueue(write);
+        return future;
+    }
+
+    private void enqueue(PendingWrite write) {
+        boolean mayWait = !router.core().isPollingThread() && !outcomes.isReporting() && !NonBlocking.isCurrent();
+        queue.add(write, mayWait ? maxBlockNs : 0, startSender);
+    }
+
+    /**
+     * Sends the earlier writes at once, and waits until each has succeeded or failed. Their failures are not thrown.
+     *
+     * @throws GrapeException with {@code BACK_PRESSURE} if the thread is interrupted; the writes continue
+     * @throws IllegalStateException if a listener or the polling thread calls it, which would deadlock
      */
     public void flush() {
-        for (PointBatch batch : batches.values()) {
-            send(batch);
-        }
-        acquirePermits(maxBatchesInFlight);
-        permits.release(maxBatchesInFlight);
+        checkMayWait();
+        queue.flush(false);
     }
 
-    private void acquirePermits(int count) {
-        try {
-            permits.acquire(count);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new GrapeException(
-                    ErrorCode.BACK_PRESSURE, "interrupted while waiting for in-flight batches", interrupted);
+    private void checkMayWait() {
+        if (outcomes.isReporting()) {
+            throw new IllegalStateException("a listener cannot wait for the ingestor; use another thread");
         }
+        router.checkNotPollingThread();
     }
 
-    /** Returns the number of points committed so far. */
+    /** Returns the number of writes committed so far. */
     public long acknowledged() {
-        return acknowledged.get();
+        return outcomes.acknowledged.get();
     }
 
-    /** Returns the number of points in batches that were rejected or whose outcome is unknown. */
+    /** Returns the number of writes that were rejected or whose outcome is unknown. */
     public long failed() {
-        return failed.get();
+        return outcomes.failed.get();
     }
 
     /**
-     * Calls {@link #flush}. The underlying client remains open.
+     * Rejects further writes, and then behaves like {@link #flush}. The client remains open.
      *
-     * @throws GrapeException with the code of the first failure, if any point has {@linkplain #failed() failed}
+     * @throws GrapeException with the code of the first failure, if any write has {@linkplain #failed() failed}
+     * @throws IllegalStateException if none has, but the listener has thrown
      */
     @Override
     public void close() {
-        flush();
-        GrapeException first = firstFailure.get();
-        if (first != null) {
-            throw first.withMessage(failed() + " of " + (failed() + acknowledged())
-                    + " points were rejected or have an unknown outcome, and the listener has received their ids. The first error: "
-                    + first.getMessage());
-        }
+        checkMayWait();
+        queue.flush(true);
+        outcomes.checkNoFailure();
     }
 }

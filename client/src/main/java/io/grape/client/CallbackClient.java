@@ -2,6 +2,8 @@ package io.grape.client;
 
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.callback.GetCallback;
+import io.grape.client.callback.GetOptions;
+import io.grape.client.callback.IdList;
 import io.grape.client.callback.SearchCallback;
 import io.grape.client.callback.SearchOptions;
 import io.grape.client.callback.WriteCallback;
@@ -129,10 +131,10 @@ public final class CallbackClient {
      * Searches for the {@code k} points nearest to {@code query}.
      *
      * @param collection the target collection
-     * @param query vector with the collection's dimension; copied
+     * @param query vector with the dimension of the searched vector; copied
      * @param k maximum number of hits, from 1 to the server's limit
      * @param consistency consistency level of the read
-     * @param options accuracy and filter settings
+     * @param options the filter, vector name, shard key, payloads and accuracy
      * @param callback receives the outcome
      * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
      */
@@ -163,9 +165,27 @@ public final class CallbackClient {
     public boolean get(
             CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency, GetCallback callback) {
         Objects.requireNonNull(callback, "callback");
-        RequestValidator.checkIds(ids);
-        RequestValidator.checkPointCount(ids.length, router.maxPoints());
+        RequestValidator.checkLookup(ids.length, router.maxPoints());
         ClientRequest request = router.request().get(collection, ids, withVectors);
+        return send(request.readAt(consistency, node), acquireReply().forGet(callback));
+    }
+
+    /**
+     * Retrieves points by number or UUID. Like {@link CollectionClient#retrieve}, it takes no filter.
+     *
+     * @param collection the target collection
+     * @param ids 1 to {@link GrapeClient#maxBatchPoints()} ids; copied
+     * @param consistency consistency level of the read
+     * @param options the shard key, and the vector and payloads to return
+     * @param callback receives the outcome
+     * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
+     */
+    @HotPath
+    public boolean get(
+            CollectionInfo collection, IdList ids, Consistency consistency, GetOptions options, GetCallback callback) {
+        Objects.requireNonNull(callback, "callback");
+        RequestValidator.checkLookup(ids.size(), router.maxPoints());
+        ClientRequest request = router.request().get(collection, ids, options);
         return send(request.readAt(consistency, node), acquireReply().forGet(callback));
     }
 

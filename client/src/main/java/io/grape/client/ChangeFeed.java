@@ -137,19 +137,13 @@ public final class ChangeFeed {
         ChangesReplyDecoder reply =
                 new ChangesReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         ChangesReplyDecoder.ChangesDecoder entries = reply.changes();
-        int count = entries.count();
-        long[] indices = new long[count];
-        int[] lengths = new int[count];
-        for (int i = 0; i < count; i++) {
-            entries.next();
-            indices[i] = entries.index();
-            lengths[i] = entries.length();
-        }
-        int frameOffset = reply.limit() + ChangesReplyDecoder.framesHeaderLength();
-        List<Change> changes = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            changes.add(decodeChange(buffer, frameOffset, new Position(reply.groupId(), indices[i])));
-            frameOffset += lengths[i];
+        int frameOffset = reply.limit()
+                + entries.count() * entries.actingBlockLength()
+                + ChangesReplyDecoder.framesHeaderLength();
+        List<Change> changes = new ArrayList<>(entries.count());
+        for (ChangesReplyDecoder.ChangesDecoder entry : entries) {
+            changes.add(decodeChange(buffer, frameOffset, new Position(reply.groupId(), entry.index())));
+            frameOffset += entry.length();
         }
         return new ChangesPage(
                 changes, new Position(reply.groupId(), reply.nextIndex()), reply.nextIndex() > reply.index());
@@ -290,37 +284,28 @@ public final class ChangeFeed {
 
     private Change decodeUpsert(UpsertDecoder upsert, Position position) {
         int dimension = upsert.dimension();
-        UpsertDecoder.PointsDecoder point = upsert.points();
-        int count = point.count();
-        long[] idsHigh = new long[count];
-        long[] idsLow = new long[count];
-        long[] versions = new long[count];
-        int[] payloadLengths = new int[count];
-        for (int i = 0; i < count; i++) {
-            point.next();
-            idsHigh[i] = point.id().high();
-            idsLow[i] = point.id().low();
-            versions[i] = point.expectedVersion(); // The node puts the assigned version here.
-            payloadLengths[i] = point.payloadLength();
-        }
+        // The key, the vectors and the payloads follow the points.
+        upsert.points().forEach(UpsertDecoder.PointsDecoder::sbeSkip);
         byte[] key = new byte[upsert.shardKeyLength()];
         upsert.getShardKey(key, 0, key.length);
         String vectorName = upsert.vectorName();
         DirectBuffer buffer = upsert.buffer();
-        int vectorsOffset = upsert.limit() + UpsertDecoder.vectorsHeaderLength();
-        int payloadOffset = vectorsOffset + upsert.vectorsLength() + UpsertDecoder.payloadsHeaderLength();
-        List<Hit> points = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
+        int vectorOffset = upsert.limit() + UpsertDecoder.vectorsHeaderLength();
+        int payloadOffset = vectorOffset + upsert.vectorsLength() + UpsertDecoder.payloadsHeaderLength();
+        List<Hit> points = new ArrayList<>();
+        for (UpsertDecoder.PointsDecoder point : upsert.sbeRewind().points()) {
             float[] vector = new float[dimension];
             for (int j = 0; j < dimension; j++) {
-                vector[j] = buffer.getFloat(vectorsOffset + (i * dimension + j) * Float.BYTES, ByteOrder.LITTLE_ENDIAN);
+                vector[j] = buffer.getFloat(vectorOffset + j * Float.BYTES, ByteOrder.LITTLE_ENDIAN);
             }
-            byte[] payload = new byte[payloadLengths[i]];
+            vectorOffset += dimension * Float.BYTES;
+            byte[] payload = new byte[point.payloadLength()];
             buffer.getBytes(payloadOffset, payload);
             payloadOffset += payload.length;
             Map<String, Vector> vectors = Map.of(vectorName, Vector.dense(vector));
-            points.add(
-                    new Hit(new PointId(idsHigh[i], idsLow[i]), versions[i], 1, Payloads.lazy(payload), vectors, null));
+            PointId id = new PointId(point.id().high(), point.id().low());
+            long version = point.expectedVersion(); // The node puts the assigned version here.
+            points.add(new Hit(id, version, 1, Payloads.lazy(payload), vectors, null));
         }
         Change change = new Change(position, Change.Kind.UPSERTED, upsert.collectionId(), "", points);
         return present(change, upsert.isChecked(), key);

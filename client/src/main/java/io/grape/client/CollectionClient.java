@@ -14,7 +14,7 @@ import io.grape.client.internal.call.IndexingBacklog;
 import io.grape.client.internal.call.KeyedWrites;
 import io.grape.client.internal.call.QueryCall;
 import io.grape.client.internal.call.ReadOptions;
-import io.grape.client.internal.query.Coordinator;
+import io.grape.client.internal.coordinator.Coordinator;
 import io.grape.client.internal.routing.FutureReply;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.codecs.GrapeException;
@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads and writes the points of one collection, and changes its schema.
  *
- * <p>Simple searches, retrievals, upserts and deletes are sent as plain messages. That affects only their speed.
+ * <p>Simple upserts and deletes are sent as plain messages. That affects only their speed.
  *
  * <p>The threading, timeout, cancellation and error rules of {@link GrapeClient} apply.
  *
@@ -334,7 +334,7 @@ public final class CollectionClient {
      * @return numbers, then strings, each ascending; empty without custom sharding
      */
     public List<ShardKey> shardKeys() {
-        return read(QueryCall::shardKeys);
+        return read(call -> call.coordinator().shardKeys());
     }
 
     /**
@@ -374,12 +374,21 @@ public final class CollectionClient {
      * @return the total across all groups and shard keys, or 0 if the field has no index
      */
     public long indexedPoints(String path) {
-        return read(call -> call.coordinator().indexedPoints(path));
+        return indexedPoints(List.of(PayloadPath.parse(path))).getFirst();
+    }
+
+    /** Like {@link #indexedPoints(String)}, for several fields in one request. */
+    public List<Long> indexedPoints(List<PayloadPath> paths) {
+        return read(call -> call.coordinator().indexedPoints(paths));
     }
 
     /** Asynchronous version of {@link #indexedPoints(String)}. */
     public CompletableFuture<Long> indexedPointsAsync(String path) {
-        return readAsync(null, call -> call.coordinator().indexedPoints(path));
+        return readAsync(
+                null,
+                call -> call.coordinator()
+                        .indexedPoints(List.of(PayloadPath.parse(path)))
+                        .getFirst());
     }
 
     /**

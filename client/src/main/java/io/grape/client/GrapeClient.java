@@ -15,7 +15,7 @@ import io.grape.client.internal.session.ClientCore;
 import io.grape.client.internal.session.Credential;
 import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.JvmFlags;
+import io.grape.common.JvmFlags;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;

@@ -16,7 +16,6 @@ import io.grape.shards.replicas.Layout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.ToLongFunction;
 
 /**
@@ -34,14 +33,34 @@ public final class LayoutChange {
     private final boolean isPartition;
     private long startedRunId = -1;
 
+    /**
+     * The estimated effects of a change.
+     *
+     * @param nodes number of nodes that are not being drained
+     * @param shareBefore fraction of the data that a node holds now
+     * @param shareAfter fraction of the data that a node will hold
+     * @param diskBytes disk space that a node will need
+     * @param memoryBytes memory that a node will need
+     * @param hasTooFewNodes whether this is a partition that adds no capacity, because there are no more nodes than replicas
+     */
+    public record Preview(
+            int nodes,
+            int groupsBefore,
+            int groupsAfter,
+            double shareBefore,
+            double shareAfter,
+            long diskBytes,
+            long memoryBytes,
+            boolean hasTooFewNodes) {}
+
     LayoutChange(ClusterAdmin admin, ShardAdmin shards, boolean isPartition) {
         this.admin = admin;
         this.shards = shards;
         this.isPartition = isPartition;
     }
 
-    /** Describes the change in capacity, search cost and atomicity, one line each. The sizes are estimates. */
-    public List<String> preview() {
+    /** Estimates the effects of the change. */
+    public Preview preview() {
         ClusterStatus status = admin.withTimeout(STATUS_TIMEOUT).status();
         List<ClusterStatus.Group> groups = dataGroups(status);
         // Unlike the groups of the status, the placement does not come from the client's cached shard table.
@@ -55,31 +74,15 @@ public final class LayoutChange {
                 .count();
         double shareBefore = owners.size() == 1 ? 1 : Math.min(1, (double) voters / nodes);
         double shareAfter = isPartition ? Math.min(1, (double) voters / nodes) : 1;
-        long diskBytes = total(groups, Capacity::diskBytes);
-        long memoryBytes = total(groups, Capacity::memoryBytes);
-        List<String> lines = new ArrayList<>(
-                List.of(
-                        format("Data groups: %d -> %d; nodes: %d", owners.size(), groupsAfter, nodes),
-                        format(
-                                "Capacity:    the cluster can hold %.2f times as much; a node's share goes from %.0f %% to %.0f %%,"
-                                        + " which is about %s of disk and %s of memory",
-                                shareBefore / shareAfter,
-                                100 * shareBefore,
-                                100 * shareAfter,
-                                Capacity.format((long) (diskBytes * shareAfter)),
-                                Capacity.format((long) (memoryBytes * shareAfter))),
-                        // The square root fits the measurements in "Full copies and partitions" in docs/benchmarks.md.
-                        format(
-                                "Search cost: a search without a shard key will read roughly %.1f times as many rows",
-                                Math.sqrt((double) groupsAfter / owners.size())),
-                        groupsAfter == 1
-                                ? "Atomicity:   every write of up to 8 MiB will be atomic"
-                                : "Atomicity:   only writes to one point or one shard key will be atomic; other batches and writes by filter will not"));
-        if (isPartition && nodes <= voters) {
-            lines.add(
-                    "Warning:     with no more nodes than replicas, partitioning adds no capacity; it only spreads the leaders of writes");
-        }
-        return lines;
+        return new Preview(
+                nodes,
+                owners.size(),
+                groupsAfter,
+                shareBefore,
+                shareAfter,
+                (long) (total(groups, Capacity::diskBytes) * shareAfter),
+                (long) (total(groups, Capacity::memoryBytes) * shareAfter),
+                isPartition && nodes <= voters);
     }
 
     /**
@@ -124,9 +127,8 @@ public final class LayoutChange {
     private static void addShortage(
             List<String> shortages, ClusterStatus.Node node, String resource, long bytes, long limitBytes) {
         if (bytes > limitBytes) {
-            shortages.add(format(
-                    "node %d needs %s of %s, but has %s",
-                    node.nodeId(), Capacity.format(bytes), resource, Capacity.format(limitBytes)));
+            shortages.add("node " + node.nodeId() + " needs " + Capacity.format(bytes) + " of " + resource
+                    + ", but has " + Capacity.format(limitBytes));
         }
     }
 
@@ -134,7 +136,7 @@ public final class LayoutChange {
      * {@linkplain #checkCapacity Checks the capacity}, and commits the new layout. The cluster then moves the data by itself,
      * except that a partition with {@code rebalance.automatic: false} needs {@link #poll} or {@link ShardAdmin#run}.
      *
-     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the capacity, a setting or an old node rules the change out
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the capacity or {@code cluster.groups} rules the change out
      */
     public void start() {
         checkCapacity();
@@ -229,10 +231,5 @@ public final class LayoutChange {
                         .min()
                         .orElse(0))
                 .sum();
-    }
-
-    @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not a dependency
-    private static String format(String pattern, Object... arguments) {
-        return String.format(Locale.ROOT, pattern, arguments);
     }
 }

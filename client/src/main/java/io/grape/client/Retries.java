@@ -7,6 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +27,20 @@ public record Retries(Consumer<Duration> pause) {
     private static final Duration FIRST_DELAY = Duration.ofMillis(500);
     private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
 
+    /** One attempt, which may throw {@code E} as well as {@link GrapeException}. */
+    @FunctionalInterface
+    public interface Step<T, E extends Exception> {
+        T run() throws E;
+    }
+
+    /** Decides whether and when a step is repeated. */
+    @FunctionalInterface
+    public interface Backoff<E extends Exception> {
+        /** Returns the pause after a failed attempt, counted from 1, or null to throw its failure. */
+        @Nullable
+        Duration delayAfter(GrapeException failure, int attempt) throws E;
+    }
+
     /** Runs a step until it has no transient error, and throws the last one if it always does. */
     public <T> T get(Supplier<T> step) {
         return repeatOn(code -> RetryAdvice.of(code).isRetryable() || code == ErrorCode.SESSION_EXPIRED, step);
@@ -41,17 +56,28 @@ public record Retries(Consumer<Duration> pause) {
 
     /** Like {@link #get}, for other errors. */
     public <T> T repeatOn(Predicate<ErrorCode> isRepeated, Supplier<T> step) {
+        return repeat(step::get, (failure, attempt) -> {
+            if (!isRepeated.test(failure.code())
+                    || attempt == MAX_ATTEMPTS
+                    || Thread.currentThread().isInterrupted()) {
+                return null;
+            }
+            LOG.warn("Retrying after attempt {} of {}: {}", attempt, MAX_ATTEMPTS, failure.getMessage());
+            return FIRST_DELAY.multipliedBy(1L << (attempt - 1));
+        });
+    }
+
+    /** Like {@link #get}, with the caller's choice of errors, attempts and pauses. */
+    public <T, E extends Exception> T repeat(Step<T, E> step, Backoff<E> backoff) throws E {
         for (int attempt = 1; ; attempt++) {
             try {
-                return step.get();
+                return step.run();
             } catch (GrapeException failure) {
-                if (!isRepeated.test(failure.code())
-                        || attempt == MAX_ATTEMPTS
-                        || Thread.currentThread().isInterrupted()) {
+                Duration delay = backoff.delayAfter(failure, attempt);
+                if (delay == null) {
                     throw failure;
                 }
-                LOG.warn("Retrying after attempt {} of {}: {}", attempt, MAX_ATTEMPTS, failure.getMessage());
-                pause.accept(FIRST_DELAY.multipliedBy(1L << (attempt - 1)));
+                pause.accept(delay);
             }
         }
     }

@@ -2,9 +2,11 @@ package io.grape.client;
 
 import io.grape.client.admin.Rebalance;
 import io.grape.client.collection.CollectionInfo;
+import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.CollectionsReplyDecoder.CollectionsDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.shards.ShardTable;
@@ -36,9 +38,9 @@ public final class ShardAdmin {
 
     /** Returns the number of a collection's points in the shards of one data group; 0 if it has been dropped. */
     public long points(CollectionInfo collection, int groupId) {
-        return router.await(
-                        router.request().listCollections(collection.name()).toGroup(groupId), ReplyDecoder::pointCounts)
-                .getOrDefault(collection.id(), 0L);
+        ClientRequest request =
+                router.request().listCollections(collection.name()).toGroup(groupId);
+        return router.await(request, ReplyDecoder.countOf(collection, CollectionsDecoder::points));
     }
 
     /**

@@ -13,8 +13,11 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Bm25;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
-import io.grape.model.json.Documents;
+import io.grape.model.Vector;
+import io.grape.model.embedding.DefaultModels;
+import io.grape.model.embedding.Documents;
 import io.grape.model.json.RecordedBm25;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.RecordedModel;
 import io.grape.model.schema.VectorColumn;
@@ -22,11 +25,11 @@ import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Update;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Converts text to vectors for one collection, with the embedding models of the node that the client is connected to.
@@ -43,12 +46,41 @@ import java.util.function.Supplier;
  * {@code IO_FAILURE}, {@code TIMED_OUT} or {@code RATE_LIMITED} if the endpoint fails. Thread-safe.
  */
 public final class TextEmbedder {
+    private static final Set<ErrorCode> FAULTS_OF_A_QUERY = Set.of(
+            ErrorCode.BAD_REQUEST, ErrorCode.UNKNOWN_VECTOR, ErrorCode.VALIDATION_FAILED, ErrorCode.DIMENSION_MISMATCH);
+
     private final RequestRouter router;
     private final CatalogClient catalog;
     private final CollectionBinding binding;
     private final CollectionClient collection;
 
     private record Result(VectorColumn column, String identity, List<float[]> vectors) {}
+
+    /** The outcome of embedding the documents of one request. */
+    private static final class Embeddings implements Documents.Resolver {
+        final List<Result> results = new ArrayList<>();
+        final Map<Documents.Group, ModelException> faults = new HashMap<>();
+        private final Map<Map.Entry<Documents.Group, String>, Vector> vectors = new HashMap<>();
+
+        void add(Documents.Group group, List<String> texts, Result result) {
+            results.add(result);
+            for (int i = 0; i < texts.size(); i++) {
+                vectors.put(
+                        Map.entry(group, texts.get(i)),
+                        Vector.dense(result.vectors().get(i)));
+            }
+        }
+
+        @Override
+        public Vector resolve(String vector, Vector.Document document) {
+            var group = new Documents.Group(vector, document.model());
+            ModelException fault = faults.get(group);
+            if (fault != null) {
+                throw fault;
+            }
+            return vectors.getOrDefault(Map.entry(group, document.text()), document);
+        }
+    }
 
     TextEmbedder(RequestRouter router, CatalogClient catalog, CollectionBinding binding, CollectionClient collection) {
         this.router = router;
@@ -106,45 +138,75 @@ public final class TextEmbedder {
         claims.withdraw(onFailure);
     }
 
-    /** Puts the vectors of some documents into the JSON request that they were taken from. */
-    public void fill(Documents documents) {
-        fill(documents, List::of);
+    /** Returns the query with a vector in place of each {@link Vector.Document}. */
+    public QueryRequest resolve(QueryRequest request) {
+        QueryRequest named = defaultModels().apply(request);
+        return resolver(List.of(named), false).apply(named);
     }
 
     /**
-     * Like {@link #fill(Documents)}, but leaves no record of a model if the write is rejected. That must be the next one
-     * through {@link #collection}.
+     * Embeds the documents of several queries together, and returns a function that puts the vectors into one of those queries.
      *
-     * @param write decodes the filled request; called only before a model is recorded
+     * @param requests queries whose documents name their models
+     * @param failsEach whether a fault of some documents is thrown only by the function, for the queries that have them
      */
-    public void fill(Documents documents, Supplier<List<Update>> write) {
-        if (!documents.failsEach()) {
-            checkBeforeAnyCall(documents);
+    public UnaryOperator<QueryRequest> resolver(List<QueryRequest> requests, boolean failsEach) {
+        Map<Documents.Group, List<String>> texts = Documents.inQueries(requests);
+        if (texts.isEmpty()) {
+            return UnaryOperator.identity();
         }
-        long deadlineNs = System.nanoTime() + router.timeoutNs();
-        Map<Documents.Group, Result> results = new LinkedHashMap<>();
-        for (Documents.Group group : documents.groups()) {
-            try {
-                results.put(
-                        group, embed(group.vector(), group.model(), group.texts(), documents.areStored(), deadlineNs));
-            } catch (GrapeException failure) {
-                documents.fail(group, failure);
-            }
-        }
-        results.forEach((group, result) -> group.fill(result.vectors()));
-        binding.claimForNextUpdate(confirm(List.copyOf(results.values()), documents.areStored(), write));
+        Embeddings embeddings = embedAll(texts, false, failsEach);
+        confirm(embeddings.results, false, List.of());
+        return request -> Documents.replace(request, embeddings);
     }
 
-    private void checkBeforeAnyCall(Documents documents) {
+    /**
+     * Returns the operations with a vector in place of each {@link Vector.Document}. If they are the next write through
+     * {@link #collection} and it is rejected, it leaves no record of a model.
+     */
+    public List<Update> resolve(List<Update> updates) {
+        List<Update> named = defaultModels().apply(updates);
+        Embeddings embeddings = embedAll(Documents.inUpdates(named), true, false);
+        List<Update> resolved = Documents.replace(named, embeddings);
+        binding.claimForNextUpdate(confirm(embeddings.results, true, resolved));
+        return resolved;
+    }
+
+    private DefaultModels defaultModels() {
+        return new DefaultModels(
+                () -> binding.cached().schema(), () -> binding.cached().schema());
+    }
+
+    private Embeddings embedAll(Map<Documents.Group, List<String>> texts, boolean areStored, boolean failsEach) {
+        if (!failsEach) {
+            checkBeforeAnyCall(texts);
+        }
+        long deadlineNs = System.nanoTime() + router.timeoutNs();
+        Embeddings embeddings = new Embeddings();
+        texts.forEach((group, ofGroup) -> {
+            try {
+                embeddings.add(group, ofGroup, embed(group.vector(), group.model(), ofGroup, areStored, deadlineNs));
+            } catch (GrapeException failure) {
+                if (!failsEach || !FAULTS_OF_A_QUERY.contains(failure.code())) {
+                    throw failure;
+                }
+                embeddings.faults.put(
+                        group, new ModelException(failure.code(), failure.details(), failure.getMessage()));
+            }
+        });
+        return embeddings;
+    }
+
+    private void checkBeforeAnyCall(Map<Documents.Group, List<String>> texts) {
         Map<String, String> modelByVector = new HashMap<>();
-        for (Documents.Group group : documents.groups()) {
-            column(group.vector(), group.model(), group.texts());
+        texts.forEach((group, ofGroup) -> {
+            column(group.vector(), group.model(), ofGroup);
             String other = modelByVector.put(group.vector(), group.model());
             if (other != null) {
                 throw ModelException.badRequest("the request uses the models " + Checks.quote(other) + " and "
                         + Checks.quote(group.model()) + " for one vector; give each model a named vector of its own");
             }
-        }
+        });
     }
 
     private VectorColumn column(String vector, String model, List<String> texts) {
@@ -161,7 +223,7 @@ public final class TextEmbedder {
 
     private List<float[]> embedAndConfirm(String vector, String model, List<String> texts, boolean areStored) {
         Result result = embed(vector, model, texts, areStored, System.nanoTime() + router.timeoutNs());
-        confirm(List.of(result), areStored, List::of);
+        confirm(List.of(result), areStored, List.of());
         return result.vectors();
     }
 
@@ -204,7 +266,7 @@ public final class TextEmbedder {
     }
 
     /** The schema may have changed during the calls. The metadata log decides between the first writers of two models. */
-    private ModelClaims confirm(List<Result> results, boolean areStored, Supplier<List<Update>> write) {
+    private ModelClaims confirm(List<Result> results, boolean areStored, List<Update> write) {
         ModelClaims claims = new ModelClaims(router, catalog);
         try {
             confirm(results, areStored, write, claims);
@@ -215,7 +277,7 @@ public final class TextEmbedder {
         return claims;
     }
 
-    private void confirm(List<Result> results, boolean areStored, Supplier<List<Update>> write, ModelClaims claims) {
+    private void confirm(List<Result> results, boolean areStored, List<Update> write, ModelClaims claims) {
         CollectionInfo current = binding.refreshDefinition();
         for (Result result : results) {
             VectorColumn column = current.schema().column(result.column().name());
@@ -226,7 +288,7 @@ public final class TextEmbedder {
             String recorded = RecordedModel.of(column.spec());
             RecordedModel.check(recorded, result.identity());
             if (areStored && !recorded.equals(result.identity())) {
-                collection.checkUpdate(write.get());
+                collection.checkUpdate(write);
                 claims.recordDense(current, column, result.identity());
             }
         }

@@ -15,7 +15,8 @@
  * <ul>
  *   <li>{@link io.grape.client.GrapeClient}: the connection, collections and aliases
  *   <li>{@link io.grape.client.CollectionClient}: all reads and writes of a collection
- *   <li>{@link io.grape.client.BulkClient} and {@link io.grape.client.BatchIngestor}: bulk ingestion
+ *   <li>{@link io.grape.client.BatchIngestor}: streams of upserts and deletes
+ *   <li>{@link io.grape.client.BulkClient}: bulk ingestion
  *   <li>{@link io.grape.client.CallbackClient}: non-blocking calls with minimal allocation
  *   <li>{@link io.grape.client.ChangeFeed}: change data capture
  *   <li>{@link io.grape.client.ClusterAdmin} and {@link io.grape.client.ShardAdmin}: administration

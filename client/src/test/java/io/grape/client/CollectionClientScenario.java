@@ -192,7 +192,11 @@ class CollectionClientScenario extends ClientFixture {
             assertThat(words.scrollAsync(ScrollRequest.all().limit(1)).join().nextOffset())
                     .isEqualTo(PointId.of(2));
             assertThat(words.scrollAll(ScrollRequest.all())).hasSize(2);
-            assertThat(words.retrieveAsync(RetrieveRequest.of(2, 9, 1)).join())
+            // Only the owners of the ids are asked, so name an absent point of each group.
+            long first = GroupFrames.idsOf(WORDS.id(), 1, 3)[2];
+            long second = GroupFrames.idsOf(WORDS.id(), 2, 3)[2];
+            assertThat(words.retrieveAsync(RetrieveRequest.of(2, first, second, 1))
+                            .join())
                     .extracting(Hit::id)
                     .isEqualTo(PointId.list(2, 1));
         }

@@ -14,8 +14,10 @@ import io.grape.codecs.sbe.StatusDecoder;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.transport.ClientEgress;
+import io.grape.transport.LinkFaults;
 import io.grape.transport.NodeTransport;
 import io.grape.transport.SendOutcome;
+import io.grape.transport.SenderPolicy;
 import io.grape.transport.TransportConfig;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
@@ -47,7 +49,6 @@ final class FakeNode implements AutoCloseable {
         volatile int leader = 1;
         volatile long term = 1;
         volatile int maxMessageLength = 64 * 1024;
-        volatile int schemaVersion = MessageHeaderEncoder.SCHEMA_VERSION;
         /** Number of data groups. Set it before the first client connects. */
         volatile int groups = 1;
         /** Overrides the initial shard table if not null. */
@@ -83,9 +84,16 @@ final class FakeNode implements AutoCloseable {
         this.nodeId = nodeId;
         this.cluster = cluster;
         String endpoint = cluster.endpoints.get(nodeId);
-        transport = NodeTransport.open(TransportConfig.of(nodeId, endpoint, List.of())
-                .withDriver(DriverConfig.external(driver.directory()))
-                .withIpcIngress(true));
+        transport = NodeTransport.open(
+                new TransportConfig(
+                        nodeId,
+                        endpoint,
+                        null,
+                        DriverConfig.external(driver.directory()),
+                        TransportConfig.Lengths.DEFAULT,
+                        SenderPolicy.OPEN,
+                        LinkFaults.NONE),
+                System::nanoTime);
         thread = new Thread(this::run, "fake-node-" + nodeId);
         thread.start();
     }
@@ -169,7 +177,6 @@ final class FakeNode implements AutoCloseable {
         new SessionEventEncoder()
                 .wrap(new UnsafeBuffer(event), MessageHeaderEncoder.ENCODED_LENGTH)
                 .maxMessageLength(cluster.maxMessageLength);
-        new MessageHeaderEncoder().wrap(new UnsafeBuffer(event), 0).version(cluster.schemaVersion);
         send(egress, event);
     }
 

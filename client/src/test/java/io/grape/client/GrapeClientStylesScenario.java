@@ -30,11 +30,11 @@ import org.junit.jupiter.api.Test;
 /** Tests bulk ingestion, callbacks, shared memory, validation and shutdown against scripted nodes. */
 class GrapeClientStylesScenario extends ClientFixture {
     @Test
-    void ingestorReportsEachIdOnceAndRespectsInFlightLimit() {
+    void ingestorReportsEachIdOnce() {
         startNodes(1);
         cluster.script = (node, request) -> {
             if (request.sequence() % 7 == 3) {
-                node.reject(request, ErrorCode.NOT_FINITE, -1, -1);
+                node.reject(request, ErrorCode.STORAGE_FULL, -1, -1);
             } else {
                 node.acknowledge(request);
             }
@@ -51,7 +51,7 @@ class GrapeClientStylesScenario extends ClientFixture {
 
             @Override
             public void onFailed(long[] ids, int count, GrapeException error) {
-                assertThat(error.code()).isEqualTo(ErrorCode.NOT_FINITE);
+                assertThat(error.code()).isEqualTo(ErrorCode.STORAGE_FULL);
                 LongStream.of(ids).limit(count).forEach(failed::add);
             }
         };
@@ -68,55 +68,6 @@ class GrapeClientStylesScenario extends ClientFixture {
             assertThat(ingestor.acknowledged()).isEqualTo(acknowledged.size());
             assertThat(failed).isNotEmpty().doesNotContainAnyElementsOf(acknowledged);
             assertThatThrownBy(ingestor::close).hasMessageContaining(failed.size() + " of 205 points");
-        }
-        assertThat(cluster.writes())
-                .allSatisfy(
-                        w -> assertThat(w.sequence() - w.acknowledgedThrough()).isLessThanOrEqualTo(4));
-    }
-
-    @Test
-    void ingestorRetainsBufferedPointsAfterBackpressure() {
-        startNodes(1);
-        List<Request> pending = new CopyOnWriteArrayList<>();
-        cluster.script = (node, request) -> {
-            if (pending.isEmpty()) {
-                pending.add(request);
-            } else {
-                node.acknowledge(request);
-            }
-        };
-        Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
-        BatchIngestor.Listener listener = new BatchIngestor.Listener() {
-            @Override
-            public void onAcknowledged(long[] ids, int count, WriteResult result) {
-                LongStream.of(ids).limit(count).forEach(acknowledged::add);
-            }
-
-            @Override
-            public void onFailed(long[] ids, int count, GrapeException error) {}
-        };
-        ClientConfig singleSlotConfig = configWithoutResends()
-                .maxInFlight(1)
-                .requestTimeout(Duration.ofMillis(100))
-                .build();
-        try (GrapeClient client = GrapeClient.connect(singleSlotConfig)) {
-            RecordingCallback recorder = new RecordingCallback();
-            assertThat(client.callbacks(Duration.ofSeconds(20)).upsert(WORDS, batch(99), recorder))
-                    .isTrue();
-            BatchIngestor ingestor = new BatchIngestor(client, WORDS, 2, 1, listener);
-            ingestor.add(1, new float[] {1, 1}, null);
-            for (long id = 2; id <= 4; id++) {
-                long next = id;
-                assertThatThrownBy(() -> ingestor.add(next, new float[] {next, 1}, null))
-                        .isInstanceOfSatisfying(
-                                GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BACK_PRESSURE));
-            }
-            Wait.until("the request holding the slot has arrived", () -> !pending.isEmpty());
-            nodes.getFirst().acknowledge(pending.getFirst());
-            Wait.until("the request has completed", () -> !recorder.lines.isEmpty());
-            ingestor.add(5, new float[] {5, 1}, null);
-            ingestor.flush();
-            assertThat(acknowledged).containsExactlyInAnyOrder(1L, 2L, 5L);
         }
     }
 

@@ -13,7 +13,8 @@ import io.grape.model.stage.StageResultCodec;
 import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
-import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.agrona.ExpandableArrayBuffer;
@@ -77,9 +78,9 @@ final class GroupFrames {
     }
 
     static byte[] query(Request request, int group, long index, StageResult result) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        StageResultCodec.encode(List.of(result), out);
-        return query(request, group, index, out.toByteArray());
+        ExpandableArrayBuffer body = new ExpandableArrayBuffer();
+        int length = StageResultCodec.encode(List.of(result), body, 0);
+        return query(request, group, index, Arrays.copyOf(body.byteArray(), length));
     }
 
     static byte[] query(Request request, int group, long index, byte[] body) {
@@ -99,6 +100,11 @@ final class GroupFrames {
 
     /** Encodes a page of points without vectors or payloads. Each point's version is ten times its id. */
     static byte[] page(Request request, int group, long... ids) {
+        return page(request, group, "", ids);
+    }
+
+    /** Like the other overload, with the same ASCII payload for each point. */
+    static byte[] page(Request request, int group, String payload, long... ids) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         GetReplyEncoder reply = new GetReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -109,13 +115,24 @@ final class GroupFrames {
                 .dimension(0);
         GetReplyEncoder.PointsEncoder points = reply.pointsCount(ids.length);
         for (long id : ids) {
-            points.next().version(id * 10).payloadLength(0).id().high(0).low(id);
+            points.next()
+                    .version(id * 10)
+                    .payloadLength(payload.length())
+                    .id()
+                    .high(0)
+                    .low(id);
         }
-        reply.putVectors(new byte[0], 0, 0).putPayloads(new byte[0], 0, 0);
+        byte[] payloads = payload.repeat(ids.length).getBytes(StandardCharsets.UTF_8);
+        reply.putVectors(new byte[0], 0, 0).putPayloads(payloads, 0, payloads.length);
         return toFrame(buffer, reply.limit());
     }
 
     static byte[] search(Request request, int group, ShardCoverage coverage, QueryResult result) {
+        return search(request, group, coverage, result, "");
+    }
+
+    /** Encodes hits that all have the same ASCII payload. */
+    static byte[] search(Request request, int group, ShardCoverage coverage, QueryResult result, String payload) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         SearchReplyEncoder reply = new SearchReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -134,14 +151,16 @@ final class GroupFrames {
             hits.next()
                     .score(result.scores()[i])
                     .version(result.ids()[i] * 10)
+                    .payloadLength(payload.length())
                     .id()
                     .high(0)
                     .low(result.ids()[i]);
         }
-        reply.indexesCount(0);
+        reply.indexesCount(1).next().path("year");
+        byte[] payloads = payload.repeat(result.ids().length).getBytes(StandardCharsets.UTF_8);
         reply.putSealedShards(new byte[0], 0, 0)
-                .putPayloads(new byte[0], 0, 0)
-                .metric("DOT")
+                .putPayloads(payloads, 0, payloads.length)
+                .metric("COSINE")
                 .strategy("graph");
         return toFrame(buffer, reply.limit());
     }

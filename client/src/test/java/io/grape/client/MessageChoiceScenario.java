@@ -7,15 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Consistency;
 import io.grape.client.collection.Position;
-import io.grape.codecs.FrameValidator;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.SearchReplyEncoder;
+import io.grape.codecs.sbe.QueryReplyEncoder;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
+import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.model.key.ShardKey;
+import io.grape.model.query.Hit;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
@@ -25,18 +26,21 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorSpec;
+import io.grape.model.stage.StageHit;
+import io.grape.model.stage.StagePlan;
+import io.grape.model.stage.StageResult;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.platform.testing.Wait;
 import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardHash;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import org.agrona.ExpandableArrayBuffer;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -68,17 +72,17 @@ class MessageChoiceScenario extends ClientFixture {
     }
 
     @Test
-    void onlySimpleRequestsArePlain() {
+    void onlySimpleWritesArePlain() {
         try (GrapeClient client = connectToTwoGroups()) {
             CollectionClient words = client.collection(WORDS);
             assertSends(
-                    Operation.SEARCH,
+                    Operation.QUERY,
                     () -> words.query(nearest(1, 2)),
                     () -> words.query(nearest(1, 2).where(Filter.field("year").lt(2000))),
                     () -> words.queryAsync(nearest(1, 2).offset(3).ef(9).scoreThreshold(0f))
                             .join());
             assertSends(
-                    Operation.GET,
+                    Operation.QUERY,
                     () -> words.onNode(1).retrieve(RetrieveRequest.of(1).withVectors(VectorSelector.ALL)));
             assertSends(
                     Operation.UPSERT,
@@ -104,14 +108,7 @@ class MessageChoiceScenario extends ClientFixture {
     }
 
     @Test
-    void nodeOfAnOlderReleaseIsRefused() {
-        cluster.schemaVersion = FrameValidator.MIN_VERSION - 1;
-        assertThatThrownBy(this::connectToTwoGroups)
-                .hasMessageContainingAll("before 0.4.0", "use a client from the same release");
-    }
-
-    @Test
-    void oneShardKeyAndOneNamedDenseVectorArePlain() {
+    void writesOfOneShardKeyAndOneNamedDenseVectorArePlain() {
         CollectionSchema schema = CollectionSchema.empty()
                 .withVector("image", VectorSpec.dense(2, Metric.DOT))
                 .withVector("tokens", VectorSpec.multi(2, Metric.DOT))
@@ -126,12 +123,12 @@ class MessageChoiceScenario extends ClientFixture {
             assertSends(Operation.UPSERT, () -> tenant.upsert(image));
             assertSends(Operation.DELETE, () -> tenant.delete(1, 2, 3));
             assertSends(
-                    Operation.GET,
+                    Operation.QUERY,
                     () -> tenant.retrieve(
                             RetrieveRequest.of(1, 2, 3, 4, 5, 6).withVectors(VectorSelector.of("image"))));
             assertThat(cluster.requests).hasSize(1);
             assertSends(
-                    Operation.SEARCH,
+                    Operation.QUERY,
                     () -> tenant.query(search),
                     () -> tenant.queryAsync(search).join());
             assertThat(cluster.requests).hasSize(1);
@@ -148,26 +145,38 @@ class MessageChoiceScenario extends ClientFixture {
     }
 
     @Test
-    void onlyAReplyThatIsTooLargeRepeatsASearchAsAQuery() {
+    void retrieveAsksOnlyTheOwnersOfItsPoints() {
+        long id = GroupFrames.idsOf(WORDS.id(), 2, 1)[0];
+        cluster.script = (node, request) -> serve(node, request, id, 1);
         try (GrapeClient client = connectToTwoGroups()) {
-            CollectionClient words = client.collection(WORDS);
-            ThrowingCallable search = () -> words.queryAsync(nearest(1, 2)).join();
-            assertThat(sent(ErrorCode.MESSAGE_TOO_LARGE, search)).containsExactly(Operation.SEARCH, Operation.QUERY);
-            for (ErrorCode code :
-                    List.of(ErrorCode.UNKNOWN_VECTOR, ErrorCode.DIMENSION_MISMATCH, ErrorCode.NOT_FINITE)) {
-                assertThat(sent(code, search)).containsExactly(Operation.SEARCH);
-            }
+            assertThat(client.collection(WORDS).retrieve(RetrieveRequest.of(id)))
+                    .containsExactly(hit(id, 1, 7).payload(POINT.payload()));
+            assertThat(cluster.requests).extracting(GroupFrames::groupOf).containsExactly(2);
         }
     }
 
     @Test
-    void retrieveAsksOnlyTheOwnersOfItsPoints() {
+    void retrieveAsksEveryGroupIfTheOwnerServesOtherShardsThanExpected() {
         long id = GroupFrames.idsOf(WORDS.id(), 2, 1)[0];
-        cluster.script = (node, request) -> node.reply(request, GroupFrames.page(request, 2, id));
+        int shard = GroupFrames.TWO_GROUP_TABLE.shardOf(WORDS.id(), 0, id);
+        ShardCoverage formerOwner = ShardCoverage.of(IntStream.range(0, GroupFrames.TWO_GROUP_TABLE.shardCount())
+                .filter(other -> other != shard && GroupFrames.TWO_GROUP_TABLE.groupOf(other) == 2));
+        // The shard has moved to group 1, but the client's table does not say so yet.
+        cluster.script = (node, request) -> {
+            boolean isNewOwner = GroupFrames.groupOf(request) == 1;
+            byte[] reply = replyWith(request, isNewOwner ? List.of(stageHit(id, 1)) : List.of());
+            ShardCoverage served = isNewOwner ? GroupFrames.coverage(1).with(shard) : formerOwner;
+            new QueryReplyEncoder()
+                    .wrap(new UnsafeBuffer(reply), MessageHeaderEncoder.ENCODED_LENGTH)
+                    .shardCount(served.count())
+                    .shardsHash(served.hash());
+            node.reply(request, reply);
+        };
         try (GrapeClient client = connectToTwoGroups()) {
             assertThat(client.collection(WORDS).retrieve(RetrieveRequest.of(id)))
-                    .containsExactly(hit(id, 1, id * 10));
-            assertThat(cluster.requests).extracting(GroupFrames::groupOf).containsExactly(2);
+                    .extracting(Hit::id)
+                    .containsExactly(PointId.of(id));
+            assertThat(cluster.requests).extracting(GroupFrames::groupOf).containsExactlyInAnyOrder(2, 1, 2);
         }
     }
 
@@ -196,7 +205,7 @@ class MessageChoiceScenario extends ClientFixture {
             Set<Thread> merging = ConcurrentHashMap.newKeySet();
             assertThat(client.collection(WORDS)
                             .withHeapListener(bytes -> merging.add(Thread.currentThread()))
-                            .query(nearest(1, 2).scoreThreshold(1f)))
+                            .query(nearest(1, 2).limit(1)))
                     .containsExactly(hit(2, 2, 7).payload(POINT.payload()));
             assertThat(merging).containsExactly(Thread.currentThread());
         }
@@ -205,27 +214,21 @@ class MessageChoiceScenario extends ClientFixture {
     /** Each group has one point, whose id and score are the group's id. */
     private static void serveHit(FakeNode node, Request request) {
         int group = GroupFrames.groupOf(request);
+        serve(node, request, group, group);
+    }
+
+    private static void serve(FakeNode node, Request request, long id, float score) {
+        node.reply(request, replyWith(request, List.of(stageHit(id, score))));
+    }
+
+    private static StageHit stageHit(long id, float score) {
         byte[] payload = Payloads.toBytes(POINT.payload());
-        ShardCoverage coverage = GroupFrames.coverage(group);
-        var reply =
-                new SearchReplyEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
-        reply.sessionId(request.sessionId())
-                .correlationId(request.correlationId())
-                .groupId(group)
-                .index(1);
-        reply.shardCount(coverage.count()).shardsHash(coverage.hash());
-        reply.hitsCount(1)
-                .next()
-                .score(group)
-                .version(7)
-                .payloadLength(payload.length)
-                .id()
-                .low(group);
-        reply.indexesCount(0);
-        reply.putSealedShards(payload, 0, 0)
-                .putPayloads(payload, 0, payload.length)
-                .metric("COSINE")
-                .strategy("graph");
-        node.reply(request, Arrays.copyOf(reply.buffer().byteArray(), reply.limit()));
+        return new StageHit(PointId.of(id), 7, score, null, payload, Map.of(), List.of(), null);
+    }
+
+    private static byte[] replyWith(Request request, List<StageHit> hits) {
+        var plan = new StagePlan("graph", false, 1, List.of(), 0, 0, 0);
+        var result = new StageResult.Points(hits, Metric.COSINE, null, plan);
+        return GroupFrames.query(request, GroupFrames.groupOf(request), 1, result);
     }
 }

@@ -33,7 +33,8 @@ class PublicApiTest {
                 collection.GroupPlan collection.ScrollPage collection.CountResult collection.WriteResult
                 collection.UpdateException bulk.PointBatch bulk.EncodedRow feed.Change feed.ChangesPage
                 callback.WriteCallback callback.SearchCallback callback.GetCallback callback.Cancellable
-                callback.HitCursor callback.PointCursor callback.SearchOptions
+                callback.HitCursor callback.PointCursor callback.SearchOptions callback.GetOptions callback.IdList
+                callback.ReplyCursor
                 admin.ClusterStatus admin.NodeStatus admin.Rebalance admin.ReplicaPlacement admin.CompactionResult
                 admin.PurgeResult
                 """));

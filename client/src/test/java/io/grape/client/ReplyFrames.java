@@ -145,7 +145,7 @@ public final class ReplyFrames {
         encoder.indexesCount(0);
         encoder.putSealedShards(new byte[0], 0, 0)
                 .putPayloads(new byte[0], 0, 0)
-                .metric("DOT")
+                .metric("COSINE")
                 .strategy("graph");
         return toFrame(buffer, encoder.limit());
     }

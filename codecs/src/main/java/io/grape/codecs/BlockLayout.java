@@ -9,32 +9,12 @@ import org.jspecify.annotations.Nullable;
  * The layout of an SBE message or repeating group element: fixed-length fields, then repeating groups, then
  * variable-length data.
  *
- * <p>Immutable.
+ * @param blockLengths indexed by schema version; the last element also applies to all later versions
+ * @param dataCounts indexed like {@code blockLengths}
  */
-final class BlockLayout {
-    /** Indexed by schema version; the last element also applies to all later versions. */
-    private final int[] blockLengths;
-
-    private final Map<String, Integer> offsets;
-    private final EnumField[] enums;
-    private final BlockLayout[] groups;
-
-    /** Indexed by schema version, like {@link #blockLengths}. */
-    private final int[] dataCounts;
-
-    BlockLayout(
-            int[] blockLengths,
-            Map<String, Integer> offsets,
-            EnumField[] enums,
-            BlockLayout[] groups,
-            int[] dataCounts) {
-        this.blockLengths = blockLengths;
-        this.offsets = offsets;
-        this.enums = enums;
-        this.groups = groups;
-        this.dataCounts = dataCounts;
-    }
-
+@SuppressWarnings("ArrayRecordComponent") // Never compared or modified.
+record BlockLayout(
+        int[] blockLengths, Map<String, Integer> offsets, EnumField[] enums, BlockLayout[] groups, int[] dataCounts) {
     /** Returns the offset in the block of the fixed-length field with the given name, or null if there is none. */
     @Nullable
     Integer offsetOf(String name) {
@@ -45,14 +25,6 @@ final class BlockLayout {
     @HotPath
     int blockLength(int version) {
         return blockLengths[Math.min(version, blockLengths.length - 1)];
-    }
-
-    EnumField[] enums() {
-        return enums;
-    }
-
-    BlockLayout[] groups() {
-        return groups;
     }
 
     /** Returns the number of variable-length fields in the given schema version. */

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The facts of an error for programs, which must not parse its message. {@code docs/reference/errors.md} lists which
- * errors have which. Any of them can be absent: nodes of release 0.4.0 send only the delay, and the rejection that is
- * replayed for a retried write has only its code.
+ * errors have which. Any of them can be absent: the rejection that is replayed
+ * for a retried write has only its code.
  *
  * @param reason tells apart the errors that share a code
  * @param subject the name, id or setting that the error is about, or empty

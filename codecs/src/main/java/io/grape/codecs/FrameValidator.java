@@ -25,8 +25,11 @@ import org.agrona.DirectBuffer;
  * executed must also pass {@link #hasUnknownFields}.
  */
 public final class FrameValidator {
-    /** The oldest schema version that nodes and clients accept, which is that of release 0.4.0. */
+    /** The oldest schema version that can be decoded, which is that of the log entries of release 0.4.0. */
     public static final int MIN_VERSION = 6;
+
+    /** The oldest schema version of a peer, which is that of the previous release. Older reports lack the peer's clock. */
+    public static final int MIN_PEER_VERSION = 7;
 
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final int HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
@@ -72,17 +75,6 @@ public final class FrameValidator {
         long end = skipBlock(buffer, layout, (long) offset + HEADER_LENGTH, blockLength, limit, version, false);
         boolean complete = newerVersion ? end != MALFORMED : end == limit;
         return complete ? ErrorCode.OK : ErrorCode.MALFORMED_MESSAGE;
-    }
-
-    /**
-     * Returns whether a frame's schema version is below {@link #MIN_VERSION}, so that its sender should be told to
-     * upgrade. The frame may have any length.
-     */
-    @HotPath
-    public static boolean isFromOlderRelease(DirectBuffer buffer, int offset, int length) {
-        return length >= HEADER_LENGTH
-                && uint16(buffer, offset + SCHEMA_ID_OFFSET) == MessageHeaderDecoder.SCHEMA_ID
-                && uint16(buffer, offset + VERSION_OFFSET) < MIN_VERSION;
     }
 
     /**

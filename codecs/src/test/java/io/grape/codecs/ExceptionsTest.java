@@ -21,12 +21,4 @@ class ExceptionsTest {
         assertThat(exception.code()).isSameAs(ErrorCode.STORAGE_FULL);
         assertThat(exception).hasCause(cause);
     }
-
-    @Test
-    void faultExposesSeverityAndCode() {
-        FaultException fault = new FaultException(
-                FaultException.Severity.FAIL_GROUP, ErrorCode.DATA_CORRUPT, "segment 3, offset 4096", null);
-        assertThat(fault.severity()).isSameAs(FaultException.Severity.FAIL_GROUP);
-        assertThat(fault.code()).isSameAs(ErrorCode.DATA_CORRUPT);
-    }
 }

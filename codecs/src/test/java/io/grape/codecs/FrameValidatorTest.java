@@ -86,10 +86,8 @@ class FrameValidatorTest {
     @Test
     void rejectsFramesOfOlderReleases() {
         int length = encodeUpsert(0);
-        assertThat(FrameValidator.isFromOlderRelease(buffer, 0, length)).isFalse();
         new MessageHeaderEncoder().wrap(buffer, 0).version(FrameValidator.MIN_VERSION - 1);
         assertThat(FrameValidator.validate(buffer, 0, length)).isSameAs(ErrorCode.UNSUPPORTED_VERSION);
-        assertThat(FrameValidator.isFromOlderRelease(buffer, 0, length)).isTrue();
     }
 
     @Test

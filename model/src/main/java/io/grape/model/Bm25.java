@@ -13,16 +13,6 @@ public record Bm25(double k, double b, double averageLength, TextAnalysis analys
     /** The usual parameters, with English stop words and stemming. */
     public static final Bm25 DEFAULT = new Bm25(1.2, 0.75, 256, TextAnalysis.language("english"));
 
-    /**
-     * As a custom stop word, turns off the stemmer for {@linkplain io.grape.model.schema.Bm25Tokens#QDRANT Qdrant's tokens} only.
-     * Qdrant does not recognize a name such as "English", but release 0.4.0 did. No token has a space, so that release ignores this.
-     * A vector that starts empty records the options without it.
-     */
-    public static final String LEGACY_STEMMER = "legacy stemmer";
-
-    /** Like {@link #LEGACY_STEMMER}, for the stop words of languages. */
-    public static final String LEGACY_STOPWORDS = "legacy stop words";
-
     /** Returns a copy with the given average document length, in tokens. */
     public Bm25 averageLength(double averageLength) {
         return new Bm25(k, b, averageLength, analysis);

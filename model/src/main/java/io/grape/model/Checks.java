@@ -46,6 +46,11 @@ public final class Checks {
 
     /** Shortens a text from a request for an error message. */
     public static String abbreviate(String text) {
-        return text.length() > MAX_QUOTED_CHARS ? text.substring(0, MAX_QUOTED_CHARS) + "..." : text;
+        return abbreviate(text, MAX_QUOTED_CHARS);
+    }
+
+    /** Cuts a text that is longer than {@code maxChars}, and marks the cut. */
+    public static String abbreviate(String text, int maxChars) {
+        return text.length() > maxChars ? text.substring(0, maxChars) + "..." : text;
     }
 }

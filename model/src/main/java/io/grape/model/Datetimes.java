@@ -6,7 +6,6 @@ import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -21,55 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class Datetimes {
     private static final List<String> MONTHS =
             List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC");
-
-    /** Omits abbreviations with several common meanings, such as CST, IST and BST. */
-    private static final Map<String, String> ZONE_OFFSETS = Map.ofEntries(
-            Map.entry("Z", "+00:00"),
-            Map.entry("UTC", "+00:00"),
-            Map.entry("GMT", "+00:00"),
-            Map.entry("WET", "+00:00"),
-            Map.entry("WEST", "+01:00"),
-            Map.entry("CET", "+01:00"),
-            Map.entry("CEST", "+02:00"),
-            Map.entry("EET", "+02:00"),
-            Map.entry("EEST", "+03:00"),
-            Map.entry("MSK", "+03:00"),
-            Map.entry("TRT", "+03:00"),
-            Map.entry("WAT", "+01:00"),
-            Map.entry("CAT", "+02:00"),
-            Map.entry("SAST", "+02:00"),
-            Map.entry("EAT", "+03:00"),
-            Map.entry("PKT", "+05:00"),
-            Map.entry("NPT", "+05:45"),
-            Map.entry("ICT", "+07:00"),
-            Map.entry("WIB", "+07:00"),
-            Map.entry("HKT", "+08:00"),
-            Map.entry("SGT", "+08:00"),
-            Map.entry("MYT", "+08:00"),
-            Map.entry("PHT", "+08:00"),
-            Map.entry("JST", "+09:00"),
-            Map.entry("KST", "+09:00"),
-            Map.entry("AWST", "+08:00"),
-            Map.entry("ACST", "+09:30"),
-            Map.entry("ACDT", "+10:30"),
-            Map.entry("AEST", "+10:00"),
-            Map.entry("AEDT", "+11:00"),
-            Map.entry("NZST", "+12:00"),
-            Map.entry("NZDT", "+13:00"),
-            Map.entry("BRT", "-03:00"),
-            Map.entry("BRST", "-02:00"),
-            Map.entry("ART", "-03:00"),
-            Map.entry("HST", "-10:00"),
-            Map.entry("AKST", "-09:00"),
-            Map.entry("AKDT", "-08:00"),
-            Map.entry("NST", "-03:30"),
-            Map.entry("NDT", "-02:30"),
-            Map.entry("EST", "-05:00"),
-            Map.entry("EDT", "-04:00"),
-            Map.entry("MST", "-07:00"),
-            Map.entry("MDT", "-06:00"),
-            Map.entry("PST", "-08:00"),
-            Map.entry("PDT", "-07:00"));
 
     private static final String WEEKDAY = "(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)";
     private static final String MONTH_DAY = WEEKDAY + " (?<month>[a-z]{3}) {1,2}(?<day>\\d\\d?) ";
@@ -172,8 +122,41 @@ public final class Datetimes {
         if (!Character.isLetter(text.charAt(0))) {
             return ZoneOffset.of(text);
         }
-        String offset = ZONE_OFFSETS.get(text.toUpperCase(Locale.ROOT));
+        String offset = offsetOfZone(text.toUpperCase(Locale.ROOT));
         return offset == null ? null : ZoneOffset.of(offset);
+    }
+
+    /** Omits abbreviations with several common meanings, such as CST, IST and BST. */
+    private static @Nullable String offsetOfZone(String abbreviation) {
+        return switch (abbreviation) {
+            case "HST" -> "-10:00";
+            case "AKST" -> "-09:00";
+            case "AKDT", "PST" -> "-08:00";
+            case "MST", "PDT" -> "-07:00";
+            case "MDT" -> "-06:00";
+            case "EST" -> "-05:00";
+            case "EDT" -> "-04:00";
+            case "NST" -> "-03:30";
+            case "BRT", "ART" -> "-03:00";
+            case "NDT" -> "-02:30";
+            case "BRST" -> "-02:00";
+            case "Z", "UTC", "GMT", "WET" -> "+00:00";
+            case "WEST", "CET", "WAT" -> "+01:00";
+            case "CEST", "EET", "CAT", "SAST" -> "+02:00";
+            case "EEST", "MSK", "TRT", "EAT" -> "+03:00";
+            case "PKT" -> "+05:00";
+            case "NPT" -> "+05:45";
+            case "ICT", "WIB" -> "+07:00";
+            case "HKT", "SGT", "MYT", "PHT", "AWST" -> "+08:00";
+            case "JST", "KST" -> "+09:00";
+            case "ACST" -> "+09:30";
+            case "AEST" -> "+10:00";
+            case "ACDT" -> "+10:30";
+            case "AEDT" -> "+11:00";
+            case "NZST" -> "+12:00";
+            case "NZDT" -> "+13:00";
+            default -> null;
+        };
     }
 
     private static int number(Matcher matcher, String text, String group) {

@@ -116,11 +116,22 @@ public record PayloadPath(List<Step> steps) implements Comparable<PayloadPath> {
         for (Step step : steps) {
             text.append(
                     switch (step) {
-                        case Key(String name) -> BARE_KEY.matcher(name).matches() ? "." + name : ".\"" + name + '"';
+                        case Key(String name) -> isBare(name) ? "." + name : ".\"" + name + '"';
                         case Index(int index) -> "[" + index + "]";
                         case Each() -> "[]";
                     });
         }
         return text.substring(1);
+    }
+
+    /** Tests the usual names without the pattern, because sorting paths calls this often. */
+    private static boolean isBare(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            if (c != '_' && (c < 'a' || c > 'z')) {
+                return BARE_KEY.matcher(name).matches();
+            }
+        }
+        return !name.isEmpty();
     }
 }

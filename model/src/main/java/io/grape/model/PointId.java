@@ -35,11 +35,21 @@ public record PointId(long high, long low) implements VectorInput, Comparable<Po
 
     /** Returns {@code of(uuid).high()} without allocating. */
     public static long highOf(UUID uuid) {
-        long high = uuid.getMostSignificantBits();
+        return highOf(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
+    }
+
+    /** Like {@link #highOf(UUID)}, given the most and the least significant bits of the UUID. */
+    public static long highOf(long high, long low) {
         if (high == RESERVED_HIGH) {
-            throw ModelException.invalid("point id " + uuid + " is reserved; use a UUID with a valid version");
+            throw ModelException.invalid(
+                    "point id " + new UUID(high, low) + " is reserved; use a UUID with a valid version");
         }
         return Long.compareUnsigned(high, RESERVED_HIGH) < 0 ? high + 1 : high;
+    }
+
+    /** Returns the most significant bits of a UUID, given the high half of its stored form. */
+    public static long uuidHighOf(long high) {
+        return Long.compareUnsigned(high, RESERVED_HIGH) <= 0 ? high - 1 : high;
     }
 
     /** Returns the ids for {@code numbers}, in order. */
@@ -92,7 +102,7 @@ public record PointId(long high, long low) implements VectorInput, Comparable<Po
         if (!isUuid()) {
             throw new IllegalStateException("point id " + this + " is an integer; call number()");
         }
-        return new UUID(Long.compareUnsigned(high, RESERVED_HIGH) <= 0 ? high - 1 : high, low);
+        return new UUID(uuidHighOf(high), low);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.grape.model;
 
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,128 +88,47 @@ public record TextAnalysis(
 
     /** Returns a copy with the given tokenizer. */
     public TextAnalysis tokenizer(Tokenizer tokenizer) {
-        return new TextAnalysis(
-                tokenizer,
-                lowercase,
-                asciiFolding,
-                minTokenLength,
-                maxTokenLength,
-                stopwordLanguages,
-                stopwords,
-                stemmer,
-                extendedFolding);
+        return with(copy -> copy.tokenizer = tokenizer);
     }
 
     /** Returns a copy that does or does not convert to lower case. */
     public TextAnalysis lowercase(boolean lowercase) {
-        return new TextAnalysis(
-                tokenizer,
-                lowercase,
-                asciiFolding,
-                minTokenLength,
-                maxTokenLength,
-                stopwordLanguages,
-                stopwords,
-                stemmer,
-                extendedFolding);
+        return with(copy -> copy.lowercase = lowercase);
     }
 
     /** Returns a copy that does or does not remove accents. */
     public TextAnalysis asciiFolding(boolean asciiFolding) {
-        return new TextAnalysis(
-                tokenizer,
-                lowercase,
-                asciiFolding,
-                minTokenLength,
-                maxTokenLength,
-                stopwordLanguages,
-                stopwords,
-                stemmer,
-                extendedFolding);
+        return with(copy -> copy.asciiFolding = asciiFolding);
     }
 
     /** Returns a copy with or without extended folding, which has no effect without {@link #asciiFolding}. */
     public TextAnalysis extendedFolding(boolean extendedFolding) {
-        return new TextAnalysis(
-                tokenizer,
-                lowercase,
-                asciiFolding,
-                minTokenLength,
-                maxTokenLength,
-                stopwordLanguages,
-                stopwords,
-                stemmer,
-                extendedFolding);
+        return with(copy -> copy.extendedFolding = extendedFolding);
     }
 
     /** Returns a copy that drops tokens with fewer characters. */
     public TextAnalysis minTokenLength(int minTokenLength) {
-        return new TextAnalysis(
-                tokenizer,
-                lowercase,
-                asciiFolding,
-                minTokenLength,
-                maxTokenLength,
-                stopwordLanguages,
-                stopwords,
-                stemmer,
-                extendedFolding);
+        return with(copy -> copy.minTokenLength = minTokenLength);
     }
 
     /** Returns a copy that drops tokens with more characters. */
     public TextAnalysis maxTokenLength(int maxTokenLength) {
-        return new TextAnalysis(
-                tokenizer,
-                lowercase,
-                asciiFolding,
-                minTokenLength,
-                maxTokenLength,
-                stopwordLanguages,
-                stopwords,
-                stemmer,
-                extendedFolding);
+        return with(copy -> copy.maxTokenLength = maxTokenLength);
     }
 
     /** Returns a copy that drops the stop words of the given languages. */
     public TextAnalysis stopwordLanguages(List<String> stopwordLanguages) {
-        return new TextAnalysis(
-                tokenizer,
-                lowercase,
-                asciiFolding,
-                minTokenLength,
-                maxTokenLength,
-                stopwordLanguages,
-                stopwords,
-                stemmer,
-                extendedFolding);
+        return with(copy -> copy.stopwordLanguages = stopwordLanguages);
     }
 
     /** Returns a copy that drops the given words. */
     public TextAnalysis stopwords(List<String> stopwords) {
-        return new TextAnalysis(
-                tokenizer,
-                lowercase,
-                asciiFolding,
-                minTokenLength,
-                maxTokenLength,
-                stopwordLanguages,
-                stopwords,
-                stemmer,
-                extendedFolding);
+        return with(copy -> copy.stopwords = stopwords);
     }
 
     /** Returns a copy with the stemmer of the given language, or none. */
     public TextAnalysis stemmer(@Nullable String stemmer) {
-        return new TextAnalysis(
-                tokenizer,
-                lowercase,
-                asciiFolding,
-                minTokenLength,
-                maxTokenLength,
-                stopwordLanguages,
-                stopwords,
-                stemmer,
-                extendedFolding);
+        return with(copy -> copy.stemmer = stemmer);
     }
 
     /** Returns whether a code point is a CJK radical. Text extracted from PDF files often has these for ideographs. */
@@ -221,5 +141,36 @@ public record TextAnalysis(
         return Character.isAlphabetic(codePoint)
                 || Character.isDigit(codePoint)
                 || Character.getType(codePoint) == Character.OTHER_NUMBER;
+    }
+
+    private TextAnalysis with(Consumer<Draft> change) {
+        Draft copy = new Draft();
+        change.accept(copy);
+        return new TextAnalysis(
+                copy.tokenizer,
+                copy.lowercase,
+                copy.asciiFolding,
+                copy.minTokenLength,
+                copy.maxTokenLength,
+                copy.stopwordLanguages,
+                copy.stopwords,
+                copy.stemmer,
+                copy.extendedFolding);
+    }
+
+    /** A mutable copy of the components that can be replaced. */
+    private final class Draft {
+        Tokenizer tokenizer = tokenizer();
+        boolean lowercase = lowercase();
+        boolean asciiFolding = asciiFolding();
+        int minTokenLength = minTokenLength();
+        int maxTokenLength = maxTokenLength();
+        List<String> stopwordLanguages = stopwordLanguages();
+        List<String> stopwords = stopwords();
+
+        @Nullable
+        String stemmer = stemmer();
+
+        boolean extendedFolding = extendedFolding();
     }
 }

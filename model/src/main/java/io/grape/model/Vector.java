@@ -132,4 +132,21 @@ public sealed interface Vector extends VectorInput {
             return options == null ? Bm25.DEFAULT : options;
         }
     }
+
+    /**
+     * Text that stands for the dense vector that a node's embedding model gives it. An embedder must replace it before the request
+     * is sent. It has no encoding, because replicas that each called the model could get different vectors.
+     *
+     * @param text the text
+     * @param model name of the model, or empty for the one that the vector has recorded
+     */
+    record Document(String text, String model) implements Vector {
+        /** Returns the error for a document that no embedder has replaced. */
+        public ModelException rejection() {
+            return ModelException.badRequest("a document with "
+                    + (model.isEmpty() ? "no model" : "the model " + Checks.quote(model))
+                    + " cannot be embedded here; send it through REST or gRPC, or use 'grape ingest --text-column'"
+                    + " or CollectionClient.embedder()");
+        }
+    }
 }

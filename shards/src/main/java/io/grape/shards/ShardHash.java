@@ -70,11 +70,12 @@ public final class ShardHash {
         boolean isByKey = isByKey(collectionId);
         hash = round(hash, isByKey ? 0 : idLow);
         hash = round(hash, isByKey ? idHigh & KEY_PREFIX_MASK : idHigh);
-        hash ^= hash >>> 33;
-        hash *= PRIME_2;
-        hash ^= hash >>> 29;
-        hash *= PRIME_3;
-        return hash ^ hash >>> 32;
+        return avalanche(hash);
+    }
+
+    /** Returns the XXH64 hash of two little-endian words. The hash ring's tokens are such hashes. */
+    public static long hashWords(long seed, long first, long second) {
+        return avalanche(round(round(seed + PRIME_5 + 2L * Long.BYTES, first), second));
     }
 
     /**
@@ -92,5 +93,12 @@ public final class ShardHash {
     @HotPath
     private static long round(long hash, long lane) {
         return Long.rotateLeft(hash ^ Long.rotateLeft(lane * PRIME_2, 31) * PRIME_1, 27) * PRIME_1 + PRIME_4;
+    }
+
+    @HotPath
+    private static long avalanche(long accumulator) {
+        long hash = (accumulator ^ accumulator >>> 33) * PRIME_2;
+        hash = (hash ^ hash >>> 29) * PRIME_3;
+        return hash ^ hash >>> 32;
     }
 }

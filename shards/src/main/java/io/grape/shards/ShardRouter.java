@@ -39,13 +39,6 @@ public final class ShardRouter {
         return table;
     }
 
-    /** Returns the group that owns a point according to the latest table. */
-    @HotPath
-    public int groupOf(int collectionId, long idHigh, long idLow) {
-        ShardTable current = table;
-        return current.groupOf(current.shardOf(collectionId, idHigh, idLow));
-    }
-
     /**
      * Installs a table if its epoch is higher than the current one.
      *

@@ -3,6 +3,7 @@ package io.grape.shards;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -199,19 +200,17 @@ public final class ShardTable {
      * Returns a copy with a delta applied.
      *
      * @param newEpoch epoch of the resulting table
-     * @param shards shards that changed
-     * @param owners new owner of each changed shard
-     * @param epochs new epoch of each changed shard
+     * @param delta for each changed shard: int shard, short owner, long epoch
      * @param newGroups all groups of the resulting table
      */
-    ShardTable withChanges(
-            long newEpoch, int[] shards, short[] owners, long[] epochs, Collection<ShardGroup> newGroups) {
+    ShardTable withChanges(long newEpoch, ByteBuffer delta, Collection<ShardGroup> newGroups) {
         short[] newOwners = shardToGroup.clone();
         long[] newEpochs = shardEpochs.clone();
-        for (int i = 0; i < shards.length; i++) {
-            require(shards[i] >= 0 && shards[i] < newOwners.length, "delta refers to a shard that does not exist");
-            newOwners[shards[i]] = owners[i];
-            newEpochs[shards[i]] = epochs[i];
+        while (delta.hasRemaining()) {
+            int shard = delta.getInt();
+            require(shard >= 0 && shard < newOwners.length, "delta refers to a shard that does not exist");
+            newOwners[shard] = delta.getShort();
+            newEpochs[shard] = delta.getLong();
         }
         return new ShardTable(newEpoch, newOwners, newEpochs, newGroups);
     }

@@ -4,18 +4,19 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.RouteReplyDecoder;
 import io.grape.codecs.sbe.RouteReplyEncoder;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.concurrent.UnsafeBuffer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a {@link ShardTable} into a {@code RouteReply} and decodes it. Stateless and thread-safe; not for hot
  * paths.
  */
+@SuppressWarnings("ByteBufferBackingArray") // Each buffer is a whole array.
 public final class ShardTableCodec {
-    private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final int DELTA_ENTRY_BYTES = Integer.BYTES + Short.BYTES + Long.BYTES;
     /** Bytes per shard when the full table is sent. */
     private static final int FULL_ENTRY_BYTES = Short.BYTES + Long.BYTES;
@@ -49,14 +50,10 @@ public final class ShardTableCodec {
     public static void encode(
             ShardRouter router, long knownEpoch, boolean acceptsDelta, Leaders leaders, RouteReplyEncoder reply) {
         ShardTable table = router.table();
-        int[] changes = acceptsDelta && table.epoch() > knownEpoch ? router.changesSince(table, knownEpoch) : null;
+        int[] changed = acceptsDelta && table.epoch() > knownEpoch ? router.changesSince(table, knownEpoch) : null;
         boolean isDeltaSmaller =
-                changes != null && changes.length * DELTA_ENTRY_BYTES < table.shardCount() * FULL_ENTRY_BYTES;
-        encode(table, knownEpoch, isDeltaSmaller ? changes : null, leaders, reply);
-    }
-
-    private static void encode(
-            ShardTable table, long knownEpoch, int @Nullable [] changes, Leaders leaders, RouteReplyEncoder reply) {
+                changed != null && changed.length * DELTA_ENTRY_BYTES < table.shardCount() * FULL_ENTRY_BYTES;
+        int[] changes = isDeltaSmaller ? changed : null;
         boolean sendFullTable = table.epoch() > knownEpoch && changes == null;
         List<ShardGroup> groups = table.groups();
         int shardCount = table.shardCount();
@@ -76,22 +73,20 @@ public final class ShardTableCodec {
                     .putMembers(members, 0, members.length);
         }
         int entryCount = sendFullTable ? shardCount : 0;
-        UnsafeBuffer owners = new UnsafeBuffer(new byte[entryCount * Short.BYTES]);
-        UnsafeBuffer epochs = new UnsafeBuffer(new byte[entryCount * Long.BYTES]);
+        ByteBuffer owners = allocate(entryCount * Short.BYTES);
+        ByteBuffer epochs = allocate(entryCount * Long.BYTES);
         for (int shard = 0; shard < entryCount; shard++) {
-            owners.putShort(shard * Short.BYTES, (short) table.groupOf(shard), ORDER);
-            epochs.putLong(shard * Long.BYTES, table.shardEpoch(shard), ORDER);
+            owners.putShort((short) table.groupOf(shard));
+            epochs.putLong(table.shardEpoch(shard));
         }
-        UnsafeBuffer delta = new UnsafeBuffer(new byte[changes == null ? 0 : changes.length * DELTA_ENTRY_BYTES]);
-        for (int i = 0; changes != null && i < changes.length; i++) {
-            int offset = i * DELTA_ENTRY_BYTES;
-            delta.putInt(offset, changes[i], ORDER);
-            delta.putShort(offset + Integer.BYTES, (short) table.groupOf(changes[i]), ORDER);
-            delta.putLong(offset + Integer.BYTES + Short.BYTES, table.shardEpoch(changes[i]), ORDER);
+        int[] changedShards = changes == null ? new int[0] : changes;
+        ByteBuffer delta = allocate(changedShards.length * DELTA_ENTRY_BYTES);
+        for (int shard : changedShards) {
+            delta.putInt(shard).putShort((short) table.groupOf(shard)).putLong(table.shardEpoch(shard));
         }
-        reply.putShardToGroup(owners, 0, owners.capacity())
-                .putShardEpochs(epochs, 0, epochs.capacity())
-                .putChanges(delta, 0, delta.capacity());
+        reply.putShardToGroup(owners.array(), 0, owners.capacity())
+                .putShardEpochs(epochs.array(), 0, epochs.capacity())
+                .putChanges(delta.array(), 0, delta.capacity());
     }
 
     /**
@@ -117,8 +112,7 @@ public final class ShardTableCodec {
         for (RouteReplyDecoder.GroupsDecoder group : reply.groups()) {
             int groupId = group.groupId();
             int leaderNodeId = group.leaderNodeId();
-            int nonVoters =
-                    group.nonVoters() == RouteReplyDecoder.GroupsDecoder.nonVotersNullValue() ? 0 : group.nonVoters();
+            int nonVoters = group.nonVoters();
             groups.add(new ShardGroup(groupId, leaderNodeId, members(group), nonVoters));
         }
         int ownersLength = reply.shardToGroupLength();
@@ -128,18 +122,16 @@ public final class ShardTableCodec {
         }
         ShardTable.requireShardCount(shardCount);
         requireLength("shardToGroup", shardCount * Short.BYTES, ownersLength);
-        UnsafeBuffer owners = new UnsafeBuffer(new byte[ownersLength]);
-        reply.getShardToGroup(owners, 0, ownersLength);
+        ByteBuffer owners = allocate(ownersLength);
+        reply.getShardToGroup(owners.array(), 0, ownersLength);
         int epochsLength = reply.shardEpochsLength();
         requireLength("shardEpochs", shardCount * Long.BYTES, epochsLength);
-        UnsafeBuffer epochs = new UnsafeBuffer(new byte[epochsLength]);
-        reply.getShardEpochs(epochs, 0, epochsLength);
+        ByteBuffer epochs = allocate(epochsLength);
+        reply.getShardEpochs(epochs.array(), 0, epochsLength);
         short[] shardToGroup = new short[shardCount];
         long[] shardEpochs = new long[shardCount];
-        for (int shard = 0; shard < shardCount; shard++) {
-            shardToGroup[shard] = owners.getShort(shard * Short.BYTES, ORDER);
-            shardEpochs[shard] = epochs.getLong(shard * Long.BYTES, ORDER);
-        }
+        owners.asShortBuffer().get(shardToGroup);
+        epochs.asLongBuffer().get(shardEpochs);
         return new ShardTable(epoch, shardToGroup, shardEpochs, groups);
     }
 
@@ -149,40 +141,29 @@ public final class ShardTableCodec {
         reply.skipShardEpochs();
         int length = reply.changesLength();
         requireLength("changes", length / DELTA_ENTRY_BYTES * DELTA_ENTRY_BYTES, length);
-        UnsafeBuffer bytes = new UnsafeBuffer(new byte[length]);
-        reply.getChanges(bytes, 0, length);
-        int count = length / DELTA_ENTRY_BYTES;
-        int[] shards = new int[count];
-        short[] owners = new short[count];
-        long[] epochs = new long[count];
-        for (int i = 0; i < count; i++) {
-            int offset = i * DELTA_ENTRY_BYTES;
-            shards[i] = bytes.getInt(offset, ORDER);
-            owners[i] = bytes.getShort(offset + Integer.BYTES, ORDER);
-            epochs[i] = bytes.getLong(offset + Integer.BYTES + Short.BYTES, ORDER);
-        }
-        return cached.withChanges(epoch, shards, owners, epochs, groups);
+        ByteBuffer bytes = allocate(length);
+        reply.getChanges(bytes.array(), 0, length);
+        return cached.withChanges(epoch, bytes, groups);
     }
 
     private static byte[] members(ShardGroup group) {
-        byte[] bytes = new byte[group.members().size() * Integer.BYTES];
-        UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-        for (int i = 0; i < group.members().size(); i++) {
-            buffer.putInt(i * Integer.BYTES, group.members().get(i), ORDER);
-        }
-        return bytes;
+        ByteBuffer bytes = allocate(group.members().size() * Integer.BYTES);
+        group.members().forEach(bytes::putInt);
+        return bytes.array();
     }
 
     private static List<Integer> members(RouteReplyDecoder.GroupsDecoder group) {
         int length = group.membersLength();
         requireLength("members", length / Integer.BYTES * Integer.BYTES, length);
-        UnsafeBuffer buffer = new UnsafeBuffer(new byte[length]);
-        group.getMembers(buffer, 0, length);
-        List<Integer> members = new ArrayList<>(length / Integer.BYTES);
-        for (int i = 0; i < length; i += Integer.BYTES) {
-            members.add(buffer.getInt(i, ORDER));
-        }
-        return members;
+        ByteBuffer bytes = allocate(length);
+        group.getMembers(bytes.array(), 0, length);
+        return IntStream.range(0, length / Integer.BYTES)
+                .mapToObj(bytes.asIntBuffer()::get)
+                .toList();
+    }
+
+    private static ByteBuffer allocate(int length) {
+        return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     private static void requireLength(String field, int expected, int found) {

@@ -84,7 +84,8 @@ class ShardHashTest {
             long hash = reference(7, 0, key);
             for (int i = 0; i < sizes.length; i++) {
                 int shard = (int) (hash >>> (Long.SIZE - Integer.numberOfTrailingZeros(sizes[i])));
-                mismatches += routers[i].groupOf(7, 0, key) == (Integer.bitCount(shard) & 1) ? 0 : 1;
+                ShardTable table = routers[i].table();
+                mismatches += table.groupOf(table.shardOf(7, 0, key)) == (Integer.bitCount(shard) & 1) ? 0 : 1;
             }
         }
         assertThat(mismatches).isZero();

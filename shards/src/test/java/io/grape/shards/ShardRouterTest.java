@@ -31,9 +31,9 @@ class ShardRouterTest {
     void routesWithLatestTable() {
         ShardRouter router = new ShardRouter(initial);
         int shard = initial.shardOf(1, 0, 99);
-        assertThat(router.groupOf(1, 0, 99)).isZero();
+        assertThat(router.table().groupOf(shard)).isZero();
         router.install(initial.withOwner(shard, 1));
-        assertThat(router.groupOf(1, 0, 99)).isEqualTo(1);
+        assertThat(router.table().groupOf(shard)).isEqualTo(1);
     }
 
     @Test

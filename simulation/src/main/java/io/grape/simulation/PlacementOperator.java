@@ -380,6 +380,7 @@ final class PlacementOperator {
         boolean hasWrongGroups = switch (view.layout()) {
             case AUTOMATIC -> config.groupCapacity() > config.groups() && !keepsOneGroup && isBelowOnePerNode;
             case PARTITIONED -> isBelowOnePerNode;
+            case FIXED -> false;
             case FULL_COPIES -> owners.size() > 1;
         };
         if (!isSettled()

@@ -1,6 +1,6 @@
 package io.grape.simulation;
 
-import io.grape.codecs.FaultException;
+import io.grape.common.FaultException;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.membership.Membership;
 import io.grape.simulation.check.ClusterChecker;

@@ -1,8 +1,8 @@
 package io.grape.transport;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;

@@ -1,7 +1,7 @@
 package io.grape.transport;
 
-import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.sbe.FragmentDecoder;
+import io.grape.common.MemoryBudget;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

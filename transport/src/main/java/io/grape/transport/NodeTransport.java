@@ -3,7 +3,6 @@ package io.grape.transport;
 import io.aeron.Aeron;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
-import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.AppendReplyDecoder;
 import io.grape.codecs.sbe.HealthReportDecoder;
@@ -15,13 +14,13 @@ import io.grape.codecs.sbe.ReadIndexResponseDecoder;
 import io.grape.codecs.sbe.TimeoutNowDecoder;
 import io.grape.codecs.sbe.VoteReplyDecoder;
 import io.grape.codecs.sbe.VoteRequestDecoder;
+import io.grape.common.FaultException;
 import io.grape.platform.HotPath;
 import io.grape.transport.driver.DriverHandle;
 import io.grape.transport.driver.IdleMode;
 import io.grape.transport.driver.Refusal;
-import io.grape.transport.driver.StreamAdmission;
+import io.grape.transport.driver.StreamGate;
 import io.grape.transport.driver.WakeableIdleStrategy;
-import io.grape.transport.fault.LinkFaults;
 import io.grape.transport.tls.TlsContext;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -68,8 +67,8 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     private final StreamListener raft;
     private final StreamListener control;
     private final StreamListener bulk;
-    private final LinkFaults faults;
-    private final @Nullable FaultInjectingSender faultInjector;
+    private final @Nullable LinkFaults faults;
+    private final LinkFaults.Link link = this::offerToPeer;
     private final ClusterCheck raftCheck;
     private final ClusterCheck controlCheck;
     private final ClusterCheck bulkCheck;
@@ -103,25 +102,16 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         this.controlCheck = new ClusterCheck(control);
         this.bulkCheck = new ClusterCheck(bulk);
         raft.onDisconnect(raftAssemblers::remove);
-        this.faults = config.faults();
-        this.faultInjector = faults.equals(LinkFaults.NONE) ? null : new FaultInjectingSender(this::offerToPeer);
+        this.faults = config.faults().equals(LinkFaults.NONE) ? null : config.faults();
     }
 
     /**
      * Starts or connects to the media driver and opens the node's streams. The caller must close the transport.
      *
+     * @param clock monotonic clock for publication retries and injected delays
      * @throws GrapeException with {@code PORT_IN_USE} if an endpoint cannot be bound, or
      *     {@code INVALID_CONFIGURATION} if a host cannot be resolved or a TLS file is unusable
      * @throws FaultException with {@code IO_FAILURE} if the media driver is unavailable
-     */
-    public static NodeTransport open(TransportConfig config) {
-        return open(config, System::nanoTime);
-    }
-
-    /**
-     * Like {@link #open(TransportConfig)}, with an explicit clock.
-     *
-     * @param clock monotonic clock for publication retries and injected delays
      */
     public static NodeTransport open(TransportConfig config, NanoClock clock) {
         TlsContext tls = config.tls() == null ? null : TlsContext.load(config.tls(), clock);
@@ -142,16 +132,16 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
             TransportConfig config, DriverHandle driver, NanoClock clock, @Nullable TlsContext tls) {
         String endpoint = config.endpoint();
         SenderPolicy senders = config.senders();
-        StreamAdmission admission = driver.ports().admission();
-        admission.checkSources(senders.clients(), senders.peers());
+        StreamGate gate = driver.ports().gate();
+        gate.checkSources(senders.clients(), senders.peers());
         switch (senders.plainTextPeers()) {
             case ALWAYS -> {}
-            case ONCE_JOINED -> admission.holdPeers(true);
+            case ONCE_JOINED -> gate.holdPeers(true);
             case NEVER ->
                 IntStream.of(StreamId.RAFT, StreamId.BULK, StreamId.CONTROL)
-                        .forEach(streamId -> admission.refuse(streamId, Refusal.TLS_REQUIRED));
+                        .forEach(streamId -> gate.refuse(streamId, Refusal.TLS_REQUIRED));
         }
-        int peerTerm = config.peerTermLength();
+        int peerTerm = config.lengths().peerTerm();
         StreamListener raft =
                 listen(driver, new StreamSpec(endpoint, StreamId.RAFT, peerTerm, tls), peerTerm / 8, clock);
         StreamListener bulk =
@@ -160,13 +150,11 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         StreamListener control = listen(driver, controlSpec, CONTROL_TERM_LENGTH / 8, clock);
         NodeTransport transport = new NodeTransport(config, driver, clock, tls, raft, control, bulk);
         openResponseChannel(driver, endpoint);
-        var udp = new StreamSpec(endpoint, StreamId.INGRESS, config.clientTermLength(), tls);
-        transport.ingress.add(listen(driver, udp, config.maxMessageLength(), clock));
-        if (config.ipcIngress()) {
-            var ipc = new StreamSpec(Channels.IPC, StreamId.INGRESS, config.clientTermLength(), null);
-            transport.ingress.add(listen(driver, ipc, config.maxMessageLength(), clock));
-        }
-        config.peers().forEach(transport::addPeer);
+        var udp = new StreamSpec(endpoint, StreamId.INGRESS, config.lengths().clientTerm(), tls);
+        transport.ingress.add(listen(driver, udp, config.lengths().maxMessage(), clock));
+        var ipc =
+                new StreamSpec(Channels.IPC, StreamId.INGRESS, config.lengths().clientTerm(), null);
+        transport.ingress.add(listen(driver, ipc, config.lengths().maxMessage(), clock));
         return transport;
     }
 
@@ -180,14 +168,14 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
                     maxMessageLength,
                     clock);
         }
-        StreamAdmission admission = driver.ports().admission();
-        admission.allow(
+        StreamGate gate = driver.ports().gate();
+        gate.allow(
                 spec.streamId(),
-                new StreamAdmission.Rule(spec.termLength(), spec.isClient(), spec.isDuplex(), driver.space()));
+                new StreamGate.Rule(spec.termLength(), spec.isClient(), spec.isDuplex(), driver.space()));
         if (spec.tls() == null) {
-            admission.refuse(spec.baseId() + StreamId.TLS_OFFSET, Refusal.TLS_DISABLED);
+            gate.refuse(spec.baseId() + StreamId.TLS_OFFSET, Refusal.TLS_DISABLED);
         } else {
-            admission.refuse(spec.baseId(), Refusal.TLS_REQUIRED);
+            gate.refuse(spec.baseId(), Refusal.TLS_REQUIRED);
         }
         Subscription subscription =
                 subscribe(driver.aeron(), Channels.subscriptionUri(spec.endpoint()), spec.streamId());
@@ -269,7 +257,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
 
     /** Returns the number of attempts to open a stream that were refused. Thread-safe. */
     public long refusedStreams() {
-        return driver.ports().admission().refusedSetups();
+        return driver.ports().gate().refusedSetups();
     }
 
     /** Returns the number of incoming connections that ended with a TLS error. Thread-safe. */
@@ -301,8 +289,8 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
      */
     @HotPath
     public SendOutcome sendToPeer(int peerNodeId, DirectBuffer buffer, int offset, int length) {
-        if (faultInjector != null) {
-            return faultInjector.send(faults, peerNodeId, buffer, offset, length, clock.nanoTime());
+        if (faults != null) {
+            return faults.send(link, peerNodeId, buffer, offset, length, clock.nanoTime());
         }
         return offerToPeer(peerNodeId, buffer, offset, length);
     }
@@ -363,7 +351,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
      * @return the outcome of the offer, or {@code CLOSED} if the peer is unknown
      */
     public SendOutcome sendBulkToPeer(int peerNodeId, DirectBuffer buffer, int offset, int length) {
-        if (length > config.peerTermLength() / 8) {
+        if (length > config.lengths().peerTerm() / 8) {
             // Bulk senders choose their own chunk size, so this stream is not fragmented.
             return SendOutcome.TOO_LONG;
         }
@@ -384,7 +372,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
             throw driverLost();
         }
         int workCount = maintainPeers() + ingress.getFirst().flush() + raft.flush() + control.flush() + bulk.flush();
-        return workCount + driver.doWork() + (faultInjector == null ? 0 : faultInjector.sendDue(clock.nanoTime()));
+        return workCount + driver.doWork() + (faults == null ? 0 : faults.sendDue(link, clock.nanoTime()));
     }
 
     private FaultException driverLost() {
@@ -403,7 +391,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
                 newControlPublisher(peer),
                 newPublisher(peer, StreamId.BULK));
         peers = ArrayUtil.add(peers, added);
-        driver.ports().admission().holdPeers(false);
+        driver.ports().gate().holdPeers(false);
     }
 
     /** Opens the Raft stream to a registered peer without sending a message, which shows the peer that it is reachable. */
@@ -426,7 +414,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     }
 
     private PeerPublisher newPublisher(Peer peer, int streamId) {
-        var spec = new StreamSpec(peer.endpoint(), streamId, config.peerTermLength(), tls);
+        var spec = new StreamSpec(peer.endpoint(), streamId, config.lengths().peerTerm(), tls);
         return new PeerPublisher(driver, spec, this::clusterId, clock);
     }
 
@@ -481,10 +469,10 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
 
     /** IPC requests from other processes, queued messages and delayed messages do not wake the polling thread. */
     private boolean requiresPolling() {
-        return faultInjector != null
+        return faults != null
                 || hasQueuedRaftMessages
                 || replyBudget.isInUse()
-                || (ingress.size() > 1 && !ingress.get(1).areAllSendersLocal());
+                || !ingress.getLast().areAllSendersLocal();
     }
 
     /**

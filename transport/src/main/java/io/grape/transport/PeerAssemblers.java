@@ -1,11 +1,11 @@
 package io.grape.transport;
 
 import io.grape.codecs.FrameValidator;
-import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.FragmentDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.common.MemoryBudget;
 import io.grape.platform.HotPath;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.grape.transport;
 
 import io.aeron.exceptions.AeronException;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.MessageLimits;
+import io.grape.common.MemoryBudget;
 import io.grape.platform.HotPath;
 import io.grape.transport.driver.BufferSpace;
 import io.grape.transport.driver.DriverHandle;

@@ -1,7 +1,7 @@
 package io.grape.transport;
 
-import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.MessageLimits;
+import io.grape.common.MemoryBudget;
 import org.agrona.DirectBuffer;
 
 /** Bounds the memory of the replies that a node has queued for all of its clients. Thread-safe. */

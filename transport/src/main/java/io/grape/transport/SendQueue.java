@@ -1,8 +1,8 @@
 package io.grape.transport;
 
-import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.sbe.FragmentEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.common.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;

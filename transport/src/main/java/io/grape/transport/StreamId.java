@@ -12,7 +12,7 @@ public final class StreamId {
     public static final int RAFT = 3;
     /** Snapshots and shard migrations between nodes. */
     public static final int BULK = 4;
-    /** Heartbeats, votes and other short messages between nodes. Release 0.4.0 lacks this stream. */
+    /** Heartbeats, votes and other short messages between nodes. */
     public static final int CONTROL = 5;
 
     /** Added to the id of a stream to a node if it uses TLS, so that a mismatch can be reported. */

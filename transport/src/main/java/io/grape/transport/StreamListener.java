@@ -10,7 +10,7 @@ import io.grape.transport.driver.BufferSpace;
 import io.grape.transport.driver.DriverHandle;
 import io.grape.transport.driver.LocalConnections;
 import io.grape.transport.driver.Refusal;
-import io.grape.transport.driver.StreamAdmission;
+import io.grape.transport.driver.StreamGate;
 import io.grape.transport.tls.TlsContext;
 import io.grape.transport.tls.TlsStream;
 import java.net.InetSocketAddress;
@@ -42,7 +42,7 @@ final class StreamListener implements AutoCloseable {
     private static final long LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final DriverHandle driver;
-    private final StreamAdmission admission;
+    private final StreamGate gate;
     private final StreamSpec spec;
     private final @Nullable InetSocketAddress address;
     private final MessageAdapter adapter;
@@ -68,7 +68,7 @@ final class StreamListener implements AutoCloseable {
             int maxMessageLength,
             NanoClock clock) {
         this.driver = driver;
-        this.admission = driver.ports().admission();
+        this.gate = driver.ports().gate();
         this.spec = spec;
         this.address = address;
         this.maxMessageLength = maxMessageLength;
@@ -82,7 +82,7 @@ final class StreamListener implements AutoCloseable {
 
     private void onAvailable(Image image) {
         if (!spec.isDuplex()) {
-            admission.onAuthenticated(spec.streamId(), image.sessionId());
+            gate.onAuthenticated(spec.streamId(), image.sessionId());
             return;
         }
         Sender sender = new Sender(image);
@@ -98,7 +98,7 @@ final class StreamListener implements AutoCloseable {
             sender.close();
         }
         if (address != null) {
-            admission.remove(spec.streamId(), sessionId);
+            gate.remove(spec.streamId(), sessionId);
         }
         disconnectListener.accept(sessionId);
     }
@@ -277,7 +277,7 @@ final class StreamListener implements AutoCloseable {
 
         void retain() {
             if (authentications++ == 0 && address != null) {
-                admission.onAuthenticated(spec.streamId(), image.sessionId());
+                gate.onAuthenticated(spec.streamId(), image.sessionId());
             }
         }
 
@@ -306,7 +306,7 @@ final class StreamListener implements AutoCloseable {
             }
             isClosed = true;
             if (address != null) {
-                admission.close(spec.streamId(), image.sessionId());
+                gate.close(spec.streamId(), image.sessionId());
             }
             if (connection != null) {
                 connection.close();

@@ -22,11 +22,12 @@ class LargeMessageTest {
     private static final int TERM_BYTES = 1 << 16;
 
     private static NodeTransport open(int nodeId, String endpoint) {
-        return NodeTransport.open(TransportConfig.of(nodeId, endpoint, List.of())
+        return new TestTransport(nodeId, endpoint)
                 .withDriver(DriverConfig.embedded()
                         .withThreadingMode(DriverThreadingMode.SHARED)
                         .withRequiredSpace(0))
-                .withLengths(TERM_BYTES, TERM_BYTES, 8192));
+                .withLengths(TERM_BYTES, TERM_BYTES, 8192)
+                .open();
     }
 
     private static UnsafeBuffer message(int templateId, int length) {

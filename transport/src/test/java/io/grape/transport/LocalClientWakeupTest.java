@@ -10,7 +10,6 @@ import io.grape.transport.driver.IdleMode;
 import io.grape.transport.driver.WakeableIdleStrategy;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -115,9 +114,9 @@ class LocalClientWakeupTest {
         volatile ClientEgress egress;
 
         Node(DriverThreadingMode mode) {
-            transport = NodeTransport.open(TransportConfig.of(1, endpoint, List.of())
+            transport = new TestTransport(1, endpoint)
                     .withDriver(DriverConfig.embedded().withThreadingMode(mode))
-                    .withIpcIngress(true));
+                    .open();
             resources.push(transport);
             poller = new Poller(
                     transport.pollerIdle(IdleMode.BACKOFF),

@@ -2,11 +2,11 @@ package io.grape.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.sbe.FragmentDecoder;
 import io.grape.codecs.sbe.FragmentEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.common.MemoryBudget;
 import io.grape.transport.MessageAssembler.Result;
 import java.util.Random;
 import org.agrona.ExpandableArrayBuffer;

@@ -3,17 +3,16 @@ package io.grape.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
 import io.grape.platform.testing.Wait;
 import io.grape.transport.SenderPolicy.PlainTextPeers;
 import io.grape.transport.driver.BufferSpace;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
 import io.grape.transport.driver.DriverThreadingMode;
-import io.grape.transport.fault.SeededLinkFaults;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.util.ArrayList;
@@ -32,8 +31,8 @@ class NodeTransportTest {
     private final List<String> received = new ArrayList<>();
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[32 * 1024]);
 
-    private static TransportConfig config(int nodeId, String endpoint, Peer... peers) {
-        return TransportConfig.of(nodeId, endpoint, List.of(peers))
+    private static TestTransport config(int nodeId, String endpoint, Peer... peers) {
+        return new TestTransport(nodeId, endpoint, peers)
                 .withDriver(DriverConfig.embedded().withRequiredSpace(0))
                 .withLengths(TERM_LENGTH, TERM_LENGTH, 8192);
     }
@@ -52,7 +51,7 @@ class NodeTransportTest {
     @Test
     void egressRecognizesOnlyItsOwnConnection() {
         String endpoint = TestEndpoints.freeEndpoint();
-        try (NodeTransport node = NodeTransport.open(config(1, endpoint));
+        try (NodeTransport node = config(1, endpoint).open();
                 TestClient owner = new TestClient(node, endpoint, TERM_LENGTH, null);
                 TestClient other = new TestClient(node, endpoint, TERM_LENGTH, null)) {
             owner.exchange("owner", "open");
@@ -79,7 +78,7 @@ class NodeTransportTest {
     void batchedRepliesReachOnlyTheirClient() throws IOException {
         String endpoint = TestEndpoints.freeEndpoint();
         // This form of the address selects the MTU of a network.
-        try (NodeTransport node = NodeTransport.open(config(1, endpoint));
+        try (NodeTransport node = config(1, endpoint).open();
                 InterceptingProxy proxy = new InterceptingProxy(endpoint);
                 TestClient first =
                         new TestClient(node, proxy.endpoint().replace("localhost", "LOCALHOST"), TERM_LENGTH, null);
@@ -104,8 +103,9 @@ class NodeTransportTest {
     void peersExchangeRaftAndBulkMessagesOnOneEndpoint() {
         String endpoint1 = TestEndpoints.freeEndpoint();
         String endpoint2 = TestEndpoints.freeEndpoint();
-        try (NodeTransport node1 = NodeTransport.open(config(1, endpoint1, new Peer(2, endpoint2)));
-                NodeTransport node2 = NodeTransport.open(config(2, endpoint2, new Peer(1, endpoint1)))) {
+        try (NodeTransport node1 = config(1, endpoint1, new Peer(2, endpoint2)).open();
+                NodeTransport node2 =
+                        config(2, endpoint2, new Peer(1, endpoint1)).open()) {
             TestEndpoints.untilSent(node1, () -> node1.sendToPeer(2, buffer, 0, put("vote")));
             TestEndpoints.untilSent(node2, () -> node2.sendToPeer(1, buffer, 0, put("granted")));
             TestEndpoints.untilSent(node1, () -> node1.sendBulkToPeer(2, buffer, 0, put("chunk")));
@@ -135,9 +135,9 @@ class NodeTransportTest {
     @MethodSource("policiesThatRefuseStrangers")
     void nodeCanRefusePlainTextPeersAndStillServeClients(SenderPolicy policy) {
         String endpoint = TestEndpoints.freeEndpoint();
-        try (NodeTransport node = NodeTransport.open(config(1, endpoint).withSenders(policy));
-                NodeTransport intruder =
-                        NodeTransport.open(config(2, TestEndpoints.freeEndpoint(), new Peer(1, endpoint)));
+        try (NodeTransport node = config(1, endpoint).withSenders(policy).open();
+                NodeTransport intruder = config(2, TestEndpoints.freeEndpoint(), new Peer(1, endpoint))
+                        .open();
                 TestClient client = new TestClient(node, endpoint, TERM_LENGTH, null)) {
             Wait.until("refusals", () -> {
                 intruder.doSendWork();
@@ -157,11 +157,11 @@ class NodeTransportTest {
     void countsPortUnreachableOnlyForClosedPort(DriverThreadingMode threads) {
         String openEndpoint = TestEndpoints.freeEndpoint();
         String closedEndpoint = TestEndpoints.freeEndpoint();
-        TransportConfig config =
+        TestTransport config =
                 config(1, TestEndpoints.freeEndpoint(), new Peer(2, openEndpoint), new Peer(3, closedEndpoint));
-        try (NodeTransport node2 = NodeTransport.open(config(2, openEndpoint));
-                NodeTransport node1 =
-                        NodeTransport.open(config.withDriver(config.driver().withThreadingMode(threads)))) {
+        try (NodeTransport node2 = config(2, openEndpoint).open();
+                NodeTransport node1 = config.withDriver(config.driver().withThreadingMode(threads))
+                        .open()) {
             Wait.until("node 3 unreachable and message received by node 2", () -> {
                 node1.doSendWork();
                 node1.sendToPeer(2, buffer, 0, put("knock"));
@@ -178,10 +178,11 @@ class NodeTransportTest {
     void reconnectsToRestartedPeer() {
         String endpoint1 = TestEndpoints.freeEndpoint();
         String endpoint2 = TestEndpoints.freeEndpoint();
-        try (NodeTransport node1 = NodeTransport.open(config(1, endpoint1, new Peer(2, endpoint2)))) {
+        try (NodeTransport node1 = config(1, endpoint1, new Peer(2, endpoint2)).open()) {
             for (int incarnation = 0; incarnation < 2; incarnation++) {
                 received.clear();
-                try (NodeTransport node2 = NodeTransport.open(config(2, endpoint2, new Peer(1, endpoint1)))) {
+                try (NodeTransport node2 =
+                        config(2, endpoint2, new Peer(1, endpoint1)).open()) {
                     Wait.until("message received", () -> {
                         node1.doSendWork();
                         node1.sendToPeer(2, buffer, 0, put("hello"));
@@ -197,9 +198,9 @@ class NodeTransportTest {
     @EnumSource(DriverThreadingMode.class)
     void respondsToClientOnTheSamePort(DriverThreadingMode threads) {
         String endpoint = TestEndpoints.freeEndpoint();
-        TransportConfig config =
+        TestTransport config =
                 config(1, endpoint).withDriver(DriverConfig.embedded().withThreadingMode(threads));
-        try (NodeTransport node = NodeTransport.open(config);
+        try (NodeTransport node = config.open();
                 TestClient client = new TestClient(node, endpoint, TERM_LENGTH, null)) {
             client.exchange("search", "found");
             assertThat(client.egress.offer(buffer, 0, MessageLimits.MAX_REPLY_BYTES + 1))
@@ -214,7 +215,9 @@ class NodeTransportTest {
     @Test
     void clientFallsBackToShortTermsAndItsDisconnectClosesTheEgress() {
         String endpoint = TestEndpoints.freeEndpoint();
-        try (NodeTransport node = NodeTransport.open(config(1, endpoint).withLengths(TERM_LENGTH, 1 << 20, 8192));
+        try (NodeTransport node = config(1, endpoint)
+                        .withLengths(TERM_LENGTH, 1 << 20, 8192)
+                        .open();
                 TestClient client = new TestClient(node, endpoint, 2 << 20, null)) {
             client.exchange("search", "found");
             assertThat(client.publisher.maxMessageLength()).isEqualTo(BufferSpace.SHORT_TERM_LENGTH / 8);
@@ -230,7 +233,7 @@ class NodeTransportTest {
     void closesOnlyUnauthenticatedConnectionsAfterTheirTimeOrBytes() {
         String endpoint = TestEndpoints.freeEndpoint();
         AtomicLong nowNs = new AtomicLong();
-        try (NodeTransport node = NodeTransport.open(config(1, endpoint), nowNs::get);
+        try (NodeTransport node = config(1, endpoint).open(nowNs::get);
                 TestClient member = new TestClient(node, endpoint, TERM_LENGTH, null);
                 TestClient stranger = new TestClient(node, endpoint, TERM_LENGTH, null)) {
             member.exchange("valid key", "open");
@@ -250,8 +253,7 @@ class NodeTransportTest {
 
     @Test
     void exchangesMessagesOverIpc() {
-        try (NodeTransport node = NodeTransport.open(
-                        config(1, TestEndpoints.freeEndpoint()).withIpcIngress(true));
+        try (NodeTransport node = config(1, TestEndpoints.freeEndpoint()).open();
                 TestClient client = new TestClient(node, Channels.IPC, TERM_LENGTH, null)) {
             client.exchange("ping", "pong");
         }
@@ -260,7 +262,9 @@ class NodeTransportTest {
     @Test
     void countsAndDropsOversizedRequest() {
         String endpoint = TestEndpoints.freeEndpoint();
-        try (NodeTransport node = NodeTransport.open(config(1, endpoint).withLengths(TERM_LENGTH, TERM_LENGTH, 1024));
+        try (NodeTransport node = config(1, endpoint)
+                        .withLengths(TERM_LENGTH, TERM_LENGTH, 1024)
+                        .open();
                 TestClient client = new TestClient(node, endpoint, TERM_LENGTH, null)) {
             client.send("x".repeat(1025));
             client.until("counted", () -> node.oversizedRequests() == 1);
@@ -271,8 +275,8 @@ class NodeTransportTest {
     @Test
     void portInUseErrorIncludesEndpointAndHint() {
         String endpoint = TestEndpoints.freeEndpoint();
-        try (NodeTransport portOwner = NodeTransport.open(config(1, endpoint))) {
-            assertThatThrownBy(() -> NodeTransport.open(config(2, endpoint)))
+        try (NodeTransport portOwner = config(1, endpoint).open()) {
+            assertThatThrownBy(() -> config(2, endpoint).open())
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.PORT_IN_USE))
                     .hasMessageContaining(endpoint)
@@ -289,8 +293,8 @@ class NodeTransportTest {
                         DriverHandle.forClient(DriverConfig.embedded().withRequiredSpace(0), 6);
                 DatagramSocket other = new DatagramSocket(Channels.resolve(endpoint))) {
             assertThat(other.isBound()).isTrue();
-            TransportConfig config = config(1, endpoint).withDriver(DriverConfig.external(driver.directory()));
-            assertThatThrownBy(() -> NodeTransport.open(config))
+            TestTransport config = config(1, endpoint).withDriver(DriverConfig.external(driver.directory()));
+            assertThatThrownBy(() -> config.open())
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.PORT_IN_USE))
                     .hasMessageContaining(endpoint);
@@ -300,9 +304,9 @@ class NodeTransportTest {
     @Test
     void failsNodeWhenDriverIsLost() {
         DriverHandle driver = DriverHandle.forClient(DriverConfig.embedded().withRequiredSpace(0), 7);
-        TransportConfig config =
+        TestTransport config =
                 config(1, TestEndpoints.freeEndpoint()).withDriver(DriverConfig.external(driver.directory()));
-        try (NodeTransport node = NodeTransport.open(config)) {
+        try (NodeTransport node = config.open()) {
             assertThat(node.doSendWork()).isZero();
             driver.close();
             Wait.until("driver loss detected", node::isFailed);
@@ -315,20 +319,40 @@ class NodeTransportTest {
         }
     }
 
+    /** Drops the message "dropped", and delays the message "delayed" by a nanosecond. */
+    private final class FaultsByText implements LinkFaults {
+        private long dueNs = Long.MAX_VALUE;
+
+        @Override
+        public SendOutcome send(Link link, int peerNodeId, DirectBuffer message, int offset, int length, long nowNs) {
+            return switch (message.getStringWithoutLengthAscii(offset, length)) {
+                case "dropped" -> SendOutcome.SENT;
+                case "delayed" -> {
+                    dueNs = nowNs + 1;
+                    yield SendOutcome.SENT;
+                }
+                default -> link.offer(peerNodeId, message, offset, length);
+            };
+        }
+
+        @Override
+        public int sendDue(Link link, long nowNs) {
+            return nowNs == dueNs && link.offer(2, buffer, 0, put("delayed")) == SendOutcome.SENT ? 1 : 0;
+        }
+    }
+
     @Test
-    void partitionSilentlyDropsMessagesUntilHealed() {
+    void linkFaultsDropAndDelayMessages() {
         String endpoint1 = TestEndpoints.freeEndpoint();
         String endpoint2 = TestEndpoints.freeEndpoint();
-        SeededLinkFaults faults = new SeededLinkFaults(11, SeededLinkFaults.Rates.NONE);
+        LinkFaults faults = new FaultsByText();
         long[] nowNs = {0};
-        try (NodeTransport node1 = NodeTransport.open(
-                        config(1, endpoint1, new Peer(2, endpoint2)).withFaults(faults), () -> nowNs[0]);
-                NodeTransport node2 = NodeTransport.open(config(2, endpoint2))) {
+        try (NodeTransport node1 = config(1, endpoint1, new Peer(2, endpoint2))
+                        .withFaults(faults)
+                        .open(() -> nowNs[0]);
+                NodeTransport node2 = config(2, endpoint2).open()) {
             TestEndpoints.untilSent(node1, () -> node1.sendToPeer(2, buffer, 0, put("before")));
-            faults.partition(2);
-            assertThat(node1.sendToPeer(2, buffer, 0, put("during"))).isEqualTo(SendOutcome.SENT);
-            faults.heal(2);
-            faults.rates(new SeededLinkFaults.Rates(0, 0, 1000, 1));
+            assertThat(node1.sendToPeer(2, buffer, 0, put("dropped"))).isEqualTo(SendOutcome.SENT);
             assertThat(node1.sendToPeer(2, buffer, 0, put("delayed"))).isEqualTo(SendOutcome.SENT);
             assertThat(node1.doSendWork()).isZero();
             nowNs[0] = 1;
@@ -344,10 +368,10 @@ class NodeTransportTest {
 
     @Test
     void rejectsUnusableHostBeforeStartingDriver() {
-        assertThatThrownBy(() -> NodeTransport.open(config(1, "no-such-host.invalid:4000")))
+        assertThatThrownBy(() -> config(1, "no-such-host.invalid:4000").open())
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION));
-        assertThatThrownBy(() -> NodeTransport.open(config(1, "192.0.2.1:4000")))
+        assertThatThrownBy(() -> config(1, "192.0.2.1:4000").open())
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.PORT_IN_USE))
                 .hasMessageContaining("address of this machine");

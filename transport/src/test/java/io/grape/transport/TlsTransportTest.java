@@ -240,10 +240,10 @@ class TlsTransportTest {
     }
 
     private NodeTransport node(String address, TlsFiles tls) {
-        TransportConfig config = TransportConfig.of(1, address, List.of())
+        TestTransport config = new TestTransport(1, address)
                 .withLengths(TERM_LENGTH, TERM_LENGTH, 8192)
                 .withTls(tls);
-        return register(NodeTransport.open(config, () -> System.nanoTime() + skippedNs.get()));
+        return register(config.open(() -> System.nanoTime() + skippedNs.get()));
     }
 
     private NodeTransport peerOf(String address, TlsFiles tls) {

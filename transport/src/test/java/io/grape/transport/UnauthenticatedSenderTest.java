@@ -22,7 +22,7 @@ class UnauthenticatedSenderTest {
     private static final int TERM_LENGTH = 64 << 10;
 
     private final String endpoint = TestEndpoints.freeEndpoint();
-    private final NodeTransport node = NodeTransport.open(TransportConfig.of(1, endpoint, List.of()));
+    private final NodeTransport node = new TestTransport(1, endpoint).open();
 
     @AfterEach
     void stopNode() {

@@ -4,7 +4,7 @@ import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.WorkMeter;
 import io.grape.vectors.segment.DenseVectors;
 import io.grape.vectors.segment.NativeArray;
 import io.grape.vectors.segment.RecordTable;

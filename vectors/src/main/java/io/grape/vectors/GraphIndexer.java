@@ -1,6 +1,7 @@
 package io.grape.vectors;
 
-import io.grape.vectors.graph.GraphCounters;
+import io.grape.platform.Counters;
+import io.grape.vectors.graph.GraphCounter;
 import io.grape.vectors.graph.GraphInserter;
 import io.grape.vectors.graph.GraphMaintenance;
 import io.grape.vectors.graph.VectorGraph;
@@ -148,22 +149,7 @@ public final class GraphIndexer implements AutoCloseable {
     }
 
     /**
-     * Runs only the quantization step of {@link #buildWork}. Must not be called on a worker indexer.
-     *
-     * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
-     */
-    public void quantizeUnindexedRows() {
-        store.enter(pin);
-        try {
-            storeGraph.unindexedCodes().doWork(graph.indexedAcquire(), QUANTIZE_BATCH_ROWS);
-        } finally {
-            pin.leave();
-        }
-    }
-
-    /**
-     * Makes the current graph durable, for callers that do not use {@link PointStore#checkpoint}. Indexing thread
-     * only.
+     * Makes the current graph durable. Indexing thread only.
      *
      * <p>The store may later be reopened at an earlier state, which revives rows that the graph has already removed.
      * Searches score those rows exactly until they are reinserted or log replay deletes them again.
@@ -221,17 +207,12 @@ public final class GraphIndexer implements AutoCloseable {
 
     /** Returns {@link #indexedRows} plus the maintenance work as an equivalent number of rows. Thread-safe. */
     public long progress() {
-        return indexedRows() + counters().maintainedNodes() / MAINTAINED_NODES_PER_INSERTION;
+        return indexedRows() + counters().get(GraphCounter.MAINTAINED_NODES) / MAINTAINED_NODES_PER_INSERTION;
     }
 
     /** Returns the work that all indexers have done on the graph. Thread-safe. */
-    public GraphCounters counters() {
+    public Counters<GraphCounter> counters() {
         return graph.counters();
-    }
-
-    /** Returns the number of graph nodes. Thread-safe; the value may be stale. */
-    public long nodeCount() {
-        return graph.nodeCount();
     }
 
     /** Releases this indexer's reader pin and buffers. The graph remains searchable. */

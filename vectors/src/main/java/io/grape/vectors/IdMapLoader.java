@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the id map of a store, optionally in the background. The map is derived from the rows, and searches do not
+ * Loads the id map of a store in the background. The map is derived from the rows, and searches do not
  * need it.
  *
  * <p>The executor loads the map unless the writer needs it first, in which case the writer does. {@link #map} and
@@ -25,19 +25,15 @@ final class IdMapLoader {
      * Starts loading the map.
      *
      * @param opener builds the map; no rows are written while it runs
-     * @param executor runs the load in the background, or null to load synchronously
+     * @param executor runs the load in the background
      */
-    IdMapLoader(Supplier<IdMap> opener, @Nullable Executor executor) {
+    IdMapLoader(Supplier<IdMap> opener, Executor executor) {
         loadTask = new JoinableTask<>(() -> {
             IdMap map = opener.get();
             loadedMap = map;
             return map;
         });
-        if (executor == null) {
-            map();
-        } else {
-            executor.execute(loadTask);
-        }
+        executor.execute(loadTask);
     }
 
     /** Returns the map, blocking until it is loaded. */

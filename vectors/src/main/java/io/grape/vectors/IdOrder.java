@@ -1,10 +1,10 @@
 package io.grape.vectors;
 
 import io.grape.platform.AddressSpace;
-import io.grape.vectors.query.RowCursor;
-import io.grape.vectors.query.RowPosition;
-import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.RowCursor;
+import io.grape.vectors.search.RowPosition;
+import io.grape.vectors.search.StoreView;
+import io.grape.vectors.search.WorkMeter;
 import io.grape.vectors.segment.NativeArray;
 import io.grape.vectors.segment.RecordTable;
 import io.grape.vectors.segment.RowTable;

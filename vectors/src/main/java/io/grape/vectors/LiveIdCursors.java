@@ -1,8 +1,8 @@
 package io.grape.vectors;
 
-import io.grape.vectors.query.RowCursor;
-import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.RowCursor;
+import io.grape.vectors.search.StoreView;
+import io.grape.vectors.search.WorkMeter;
 import java.util.HashMap;
 import java.util.Map;
 

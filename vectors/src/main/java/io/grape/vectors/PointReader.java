@@ -2,7 +2,7 @@ package io.grape.vectors;
 
 import io.grape.platform.HotPath;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.util.BitSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +79,7 @@ public final class PointReader implements AutoCloseable {
 
     /**
      * Starts an iteration over the selected lists of a row index, with the same guarantees as {@link #rewind}. Rows
-     * that the index does not cover yet are also visited, so the filter passed to {@link #next(int, IdFilter)} must
+     * that the index does not cover yet are also visited, so the filter passed to {@link #next} must
      * select the same points.
      *
      * @param index row index of this reader's store
@@ -134,19 +134,10 @@ public final class PointReader implements AutoCloseable {
      * consistent: a point that exists throughout is returned at least once, and an overwritten point may be returned
      * again.
      *
-     * @param maxRows maximum number of rows to examine, so that the caller can interleave other work
+     * @param maxRows maximum number of rows to examine, including skipped ones, so that the caller can interleave
+     *     other work
+     * @param filter selects the points; only the id of a skipped point is read, which costs a few nanoseconds per row
      * @return whether a point was found, the row limit was reached, or the iteration is complete
-     * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
-     */
-    public IterationResult next(int maxRows) {
-        return next(maxRows, IdFilter.ALL);
-    }
-
-    /**
-     * Like {@link #next(int)}, but skips points that the filter rejects. Only the id of a skipped point is read,
-     * which costs a few nanoseconds per row.
-     *
-     * @param maxRows maximum number of rows to examine, including skipped rows
      * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
      */
     public IterationResult next(int maxRows, IdFilter filter) {
@@ -185,9 +176,6 @@ public final class PointReader implements AutoCloseable {
     /** Selects the points that an iteration returns. Called for every live row examined. */
     @FunctionalInterface
     public interface IdFilter {
-        /** Accepts every point. */
-        IdFilter ALL = (high, low) -> true;
-
         /** Returns whether the iteration should return the point with this id. */
         boolean accepts(long idHigh, long idLow);
     }

@@ -13,8 +13,8 @@ import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.query.RowPosition;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.RowPosition;
+import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.segment.ReaderPins;
 import io.grape.vectors.segment.RecordTable;
@@ -39,8 +39,6 @@ import java.util.PrimitiveIterator;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -55,10 +53,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Durability</h2>
  *
- * <p>The store is the state machine of a log. {@link #checkpoint} makes all applied operations durable together with
- * the caller's log position. Reopening restores exactly the last checkpoint, even after a crash, and
- * {@link #checkpointPosition} gives the position to replay from. Later operations are deliberately discarded so that
- * replay does not apply them twice.
+ * <p>The store is the state machine of a log. {@link #captureManifest} describes all applied operations together with
+ * the caller's log position. The caller syncs that {@link StoreImage} and saves the manifest. {@link #open} restores
+ * exactly that state, even after a crash. Later operations are deliberately discarded so that replay does not apply
+ * them twice.
  *
  * <p>Any method that reads stored data may throw a {@link VectorsException} with CORRUPT_FILE. If a write does, the
  * store must not be written again. A {@link StoreDamage.Policy} can limit the effect of a damaged vector or payload to the
@@ -85,7 +83,6 @@ public final class PointStore implements AutoCloseable {
     private final IdMapLoader idMapLoader;
     private final MappedView writerView;
     private final PointKey key = new PointKey();
-    private final Row upsertRow = new Row();
 
     /** The graphs that a compaction into this store has yet to remap. */
     private final Map<Column, GraphTransfer> graphTransfers = new ConcurrentHashMap<>();
@@ -97,7 +94,6 @@ public final class PointStore implements AutoCloseable {
     private volatile boolean closed;
     private volatile boolean isCompactionTarget;
     private long sequence;
-    private long checkpointPosition;
 
     private PointStore(
             PointStoreConfig config,
@@ -105,7 +101,7 @@ public final class PointStore implements AutoCloseable {
             DiskBudget budget,
             RowTable rows,
             StoreManifest manifest,
-            @Nullable Executor idMapExecutor) {
+            Executor idMapExecutor) {
         this.directory = config.directory();
         this.lock = lock;
         this.budget = budget;
@@ -116,7 +112,6 @@ public final class PointStore implements AutoCloseable {
                 .map(StoreManifest.ColumnState::column)
                 .toList();
         this.sequence = manifest.sequence();
-        this.checkpointPosition = manifest.position();
         requireSameDefinitions(config.columns());
         this.idMapLoader = new IdMapLoader(
                 () -> IdMap.build(new TableIds(rows), manifest.counts().ids(), config.initialIdEntries(), budget, pins),
@@ -124,38 +119,25 @@ public final class PointStore implements AutoCloseable {
         this.writerView = new MappedView(this, rows.writerPrefetcher());
     }
 
-    /**
-     * Opens the store in the configured directory at its last checkpoint, or creates an empty store.
-     *
-     * @throws VectorsException with CORRUPT_FILE, UNSUPPORTED_VERSION, SHAPE_MISMATCH, STORE_LOCKED, BUDGET_EXCEEDED,
-     *     DISK_FULL or IO_FAILED
-     */
-    public static PointStore open(PointStoreConfig config) {
-        return lockAndOpen(
-                config, () -> StoreManifest.readOrCreate(config.directory(), config.sizes(), config.columns()), null);
+    /** Creates an empty store in place of any earlier one, without syncing anything. Fails like {@link #open}. */
+    public static PointStore create(PointStoreConfig config) {
+        return open(config, StoreManifest.empty(config.sizes(), config.columns(), 0), Runnable::run);
     }
 
     /**
      * Opens the store at a state that was captured by {@link #captureManifest} and then synced, discarding all later
-     * changes. The manifest file written by {@link #checkpoint} is ignored.
+     * changes.
      *
      * <p>Searches work immediately, while the executor builds the id map. Until the map is ready, lookups scan the
-     * ids, and the first write builds the map or waits for it.
+     * ids, and the first write builds the map or waits for it. That write throws if the map cannot be built.
      *
-     * @throws VectorsException as for {@link #open(PointStoreConfig)}, except that id map failures are thrown by the
-     *     first write
+     * @throws VectorsException with CORRUPT_FILE, SHAPE_MISMATCH, STORE_LOCKED, BUDGET_EXCEEDED, DISK_FULL or IO_FAILED
      */
     public static PointStore open(PointStoreConfig config, StoreManifest manifest, Executor background) {
-        return lockAndOpen(config, () -> manifest, background);
-    }
-
-    private static PointStore lockAndOpen(
-            PointStoreConfig config, Supplier<StoreManifest> source, @Nullable Executor background) {
         DirectoryLock lock = DirectoryLock.acquire(config.directory());
         RowTable rows = null;
         try {
             DiskBudget budget = new DiskBudget(config.budgetBytes(), config.diskSpace());
-            StoreManifest manifest = source.get();
             rows = RowTable.open(config.directory(), manifest, budget, config.preallocator());
             Kernels.prepareFor(rows.idCount());
             return new PointStore(config, lock, budget, rows, manifest, background);
@@ -186,8 +168,7 @@ public final class PointStore implements AutoCloseable {
     /**
      * Like the other overload.
      *
-     * @param mayReviseVectors whether a point also keeps its row if only its dense vectors are unchanged. Release 0.4.0
-     *     would read the earlier sparse vectors and multi-vectors from such a store.
+     * @param mayReviseVectors whether a point also keeps its row if only its dense vectors are unchanged.
      */
     @HotPath
     public void put(Row row, boolean mayReviseVectors) {
@@ -272,39 +253,9 @@ public final class PointStore implements AutoCloseable {
 
     /** Publishes part of a bulk load, which uses huge pages however small the part is. */
     @HotPath
-    void publishInBulk() {
+    public void publishInBulk() {
         requireOpen();
         rows.publish(sequence);
-    }
-
-    /**
-     * Puts and publishes one point of a store whose first column is dense.
-     *
-     * @param vector buffer with {@code dimension} little-endian float32 values at {@code offset}
-     */
-    @HotPath
-    public void upsert(
-            long idHigh,
-            long idLow,
-            long version,
-            DirectBuffer vector,
-            int offset,
-            DirectBuffer payload,
-            int payloadOffset,
-            int payloadLength) {
-        put(upsertRow
-                .reset(idHigh, idLow, version)
-                .putDense(columns.getFirst(), vector, offset)
-                .putPayload(payload, payloadOffset, payloadLength));
-        publishInBulk();
-    }
-
-    /** Deletes one point, publishes the deletion, and returns whether the point existed. */
-    @HotPath
-    public boolean remove(long idHigh, long idLow) {
-        boolean existed = delete(idHigh, idLow);
-        publishInBulk();
-        return existed;
     }
 
     /**
@@ -471,11 +422,6 @@ public final class PointStore implements AutoCloseable {
         long published = sequence();
         StoredColumn[] publishedColumns = rows.files().columns();
         return view -> ((MappedView) view).beginAt(published, publishedColumns);
-    }
-
-    /** Attaches a graph to the first column; see {@link #newIndexer(int, GraphConfig)}. */
-    public GraphIndexer newIndexer(GraphConfig graphConfig) {
-        return newIndexer(columns.getFirst().id(), graphConfig);
     }
 
     /**
@@ -654,18 +600,9 @@ public final class PointStore implements AutoCloseable {
         return idMap == null ? 0 : idMap.capacity();
     }
 
-    /** Makes all writes durable and records the log {@code position} with them. Blocks until the files are synced. */
-    public void checkpoint(long position) {
-        StoreManifest manifest = captureManifest(position);
-        new StoreImage(directory, manifest).sync();
-        manifest.write(directory);
-        checkpointPosition = position;
-        graphs.forEachInt((_, graph) -> graph.graph().checkpoint());
-    }
-
     /**
      * Publishes all writes and returns their manifest without syncing any files. Once {@link StoreImage#sync} has
-     * returned, the manifest can be passed to {@link #open(PointStoreConfig, StoreManifest, Executor)} for as long as
+     * returned, the manifest can be passed to {@link #open} for as long as
      * the files exist. Writer thread only.
      *
      * @param position the caller's log position
@@ -673,11 +610,6 @@ public final class PointStore implements AutoCloseable {
     public StoreManifest captureManifest(long position) {
         publish();
         return rows.manifest(position);
-    }
-
-    /** Returns the log position of the last checkpoint, or 0 for a new store. Writer thread only. */
-    public long checkpointPosition() {
-        return checkpointPosition;
     }
 
     /** Rejects new reads, waits for running ones, and unmaps the files without syncing them. */

@@ -4,8 +4,8 @@ import io.grape.platform.HotPath;
 import io.grape.vectors.graph.GraphSearcher;
 import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.query.RowFilter;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.RowFilter;
+import io.grape.vectors.search.WorkMeter;
 import io.grape.vectors.unindexed.UnindexedScanner;
 import java.util.Arrays;
 import org.agrona.collections.IntHashSet;
@@ -40,6 +40,8 @@ final class RowScanner implements AutoCloseable {
     private int indexedRows;
     private long scannedRows;
     private long estimatedRows;
+
+    @SuppressWarnings("UnusedVariable") // the store keeps the JIT from eliminating the loads
     private long prefetchSink;
 
     RowScanner(StoreGraph graph, GraphSearcher searcher, RowVectors rows) {
@@ -268,11 +270,6 @@ final class RowScanner implements AutoCloseable {
 
     long estimatedRows() {
         return estimatedRows;
-    }
-
-    /** Exposes the sum of the prefetch reads so that the JIT cannot eliminate them. */
-    long prefetchSink() {
-        return prefetchSink;
     }
 
     @Override

@@ -6,13 +6,13 @@ import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.query.ExampleQuery;
-import io.grape.vectors.query.Hits;
-import io.grape.vectors.query.RowFilter;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.SearchPlanner;
-import io.grape.vectors.query.SearchStrategy;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.ExampleQuery;
+import io.grape.vectors.search.Hits;
+import io.grape.vectors.search.RowFilter;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.SearchPlanner;
+import io.grape.vectors.search.SearchStrategy;
+import io.grape.vectors.search.WorkMeter;
 import io.grape.vectors.segment.DenseVectors;
 import java.lang.foreign.Arena;
 import java.nio.ByteOrder;
@@ -46,6 +46,8 @@ final class Searcher implements Hits {
     private int effectiveEf;
     private long scannedRows;
     private long visitedRows;
+
+    @SuppressWarnings("UnusedVariable") // the store keeps the JIT from eliminating the loads
     private long prefetchSink;
 
     Searcher(PointStore store, MappedView view, Column column) {
@@ -250,11 +252,6 @@ final class Searcher implements Hits {
     @Override
     public long visitedRows() {
         return visitedRows;
-    }
-
-    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
-    long prefetchSink() {
-        return prefetchSink;
     }
 
     void freeBuffers() {

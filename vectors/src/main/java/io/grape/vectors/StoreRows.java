@@ -6,7 +6,7 @@ import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.RowPosition;
+import io.grape.vectors.search.RowPosition;
 import io.grape.vectors.segment.DenseVectors;
 import io.grape.vectors.segment.RecordTable;
 import io.grape.vectors.segment.RowTable;

@@ -5,7 +5,7 @@ import io.grape.vectors.graph.GraphSearcher;
 import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.graph.UnreachableNodes;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.query.SearchPlanner;
+import io.grape.vectors.search.SearchPlanner;
 import org.agrona.collections.Int2IntCounterMap;
 import org.agrona.collections.IntHashSet;
 

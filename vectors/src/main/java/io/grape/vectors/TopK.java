@@ -1,8 +1,8 @@
 package io.grape.vectors;
 
 import io.grape.platform.HotPath;
-import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.TieOrder;
+import io.grape.vectors.search.StoreView;
+import io.grape.vectors.search.TieOrder;
 
 /**
  * Collects the k best rows in a binary heap stored in parallel arrays, with the worst row at the root.

@@ -21,10 +21,10 @@ record ChurnFixture(Metric metric, GraphConfig graph, int points, Supplier<float
      * @param recall measures recall; must use the same queries for both stores
      */
     void assertRecallLossBelowOnePercent(ToDoubleFunction<PointStore> recall, Path directory) {
-        try (PointStore store = PointStore.open(config(directory.resolve("old"), graph.dimension(), metric));
-                GraphIndexer indexer = store.newIndexer(graph);
-                PointStore fresh = PointStore.open(config(directory.resolve("new"), graph.dimension(), metric));
-                GraphIndexer freshIndexer = fresh.newIndexer(graph)) {
+        try (PointStore store = TestStores.open(config(directory.resolve("old"), graph.dimension(), metric));
+                GraphIndexer indexer = store.newIndexer(0, graph);
+                PointStore fresh = TestStores.open(config(directory.resolve("new"), graph.dimension(), metric));
+                GraphIndexer freshIndexer = fresh.newIndexer(0, graph)) {
             for (int version = 0; version <= 3; version++) {
                 for (int id = 0; id < points; id++) {
                     float[] row = rows.get();

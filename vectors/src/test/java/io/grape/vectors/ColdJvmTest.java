@@ -51,12 +51,12 @@ class ColdJvmTest {
         Random random = new Random(1);
         for (Column column : COLUMNS) {
             try (PointStore store = open(directory, column);
-                    GraphIndexer indexer = store.newIndexer(GraphConfig.of(column.dimension()))) {
+                    GraphIndexer indexer = store.newIndexer(0, GraphConfig.of(column.dimension()))) {
                 for (int id = 0; id < ROWS; id++) {
                     TestVectors.put(store, id, 1, TestVectors.random(random, column.dimension()));
                 }
                 indexer.buildWork(ROWS);
-                store.checkpoint(1);
+                TestStores.checkpoint(store, 1);
             }
         }
     }
@@ -110,7 +110,7 @@ class ColdJvmTest {
     }
 
     private static PointStore open(Path parent, Column column) {
-        return PointStore.open(
+        return TestStores.open(
                 PointStoreConfig.of(parent.resolve(column.metric().name()), List.of(column), 1L << 30));
     }
 
@@ -123,7 +123,7 @@ class ColdJvmTest {
             long allocatedBytes = 0;
             for (Column column : COLUMNS) {
                 try (PointStore store = open(Path.of(arguments[0]), column);
-                        GraphIndexer indexer = store.newIndexer(GraphConfig.of(column.dimension()));
+                        GraphIndexer indexer = store.newIndexer(0, GraphConfig.of(column.dimension()));
                         TestSearcher searcher = new TestSearcher(store)) {
                     for (int i = 0; i < 1_000; i++) {
                         UnsafeBuffer query = TestVectors.buffer(TestVectors.random(random, column.dimension()));

@@ -6,16 +6,15 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.IndexConfig;
-import io.grape.vectors.collection.IndexingPolicy;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Datatype;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.Hits;
-import io.grape.vectors.query.RowScorer;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.Hits;
+import io.grape.vectors.search.RowScorer;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.StoreView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +40,7 @@ class ColumnsTest {
     @EnumSource(Datatype.class)
     void widestVectorsAreStoredAtTheSizeOfTheirDatatype(Datatype datatype) throws IOException {
         Column column = new Column(0, Column.Kind.DENSE, Column.MAX_DIMENSION, Metric.MANHATTAN, datatype);
-        try (PointStore store = PointStore.open(TestRows.config(directory, List.of(column)))) {
+        try (PointStore store = TestStores.open(TestRows.config(directory, List.of(column)))) {
             for (int id = 0; id < 18; id++) {
                 store.put(row.reset(0, id, 1).putDense(column, TestRows.vector(random, column)));
             }
@@ -58,9 +57,9 @@ class ColumnsTest {
     @Tag("extended")
     void columnAddedLaterIsIndexedUntilItIsDropped(Datatype datatype, Metric metric) {
         Column column = new Column(7, Column.Kind.DENSE, 12, metric, datatype);
-        IndexBuilder builder = new IndexBuilder(IndexingPolicy.IMMEDIATE);
+        IndexBuilder builder = new IndexBuilder(TestStores.IMMEDIATE);
         try (VectorCollection collection = VectorCollection.of(
-                        PointStore.open(TestRows.config(directory, List.of())),
+                        TestStores.open(TestRows.config(directory, List.of())),
                         new IndexConfig(true, 1, 1 << 20, GraphSearchTest::graphConfig));
                 StoreView view = collection.points().newView()) {
             builder.add(collection);
@@ -94,7 +93,7 @@ class ColumnsTest {
     @Test
     void multiVectorsAreNormalizedAndScoredByMaxSim() {
         Column column = new Column(0, Column.Kind.MULTI, 2, Metric.COSINE, Datatype.FLOAT32);
-        try (PointStore store = PointStore.open(TestRows.config(directory, List.of(column)));
+        try (PointStore store = TestStores.open(TestRows.config(directory, List.of(column)));
                 StoreView view = store.newView()) {
             store.put(row.reset(0, 1, 1).putMulti(column, new float[][] {{3, 4}, {0, 2}, {0, 0}}));
             store.put(row.reset(0, 2, 1));
@@ -118,7 +117,7 @@ class ColumnsTest {
                 columns.add(new Column(columns.size(), Column.Kind.MULTI, dimension, metric, datatype));
             }
         }
-        try (PointStore store = PointStore.open(TestRows.config(directory, columns));
+        try (PointStore store = TestStores.open(TestRows.config(directory, columns));
                 StoreView view = store.newView()) {
             for (int id = 0; id < 30; id++) {
                 row.reset(0, id, 1);
@@ -162,7 +161,7 @@ class ColumnsTest {
     @Test
     void multiVectorIsVerifiedWhenScoredInPlace() {
         Column column = new Column(0, Column.Kind.MULTI, 16, Metric.DOT, Datatype.FLOAT32);
-        try (PointStore store = PointStore.open(TestRows.config(directory, List.of(column)));
+        try (PointStore store = TestStores.open(TestRows.config(directory, List.of(column)));
                 StoreView view = store.newView()) {
             store.put(row.reset(0, 1, 1).putMulti(column, randomVectors(column)));
             store.publish();
@@ -174,7 +173,7 @@ class ColumnsTest {
 
     @Test
     void replacedPayloadsTriggerCompactionWithoutNewRows() {
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, List.of(), 8 << 20))) {
+        try (PointStore store = TestStores.open(PointStoreConfig.of(directory, List.of(), 8 << 20))) {
             store.put(row.putPayload(new byte[600_000]));
             store.setPayload(row);
             store.publish();

@@ -32,8 +32,8 @@ class ConcurrentGraphScenario {
     @Tag("extended")
     void searchesStayCorrectDuringWritesAndIndexing() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(DIMENSION));
                 ExecutorService threads = Executors.newFixedThreadPool(2)) {
             Future<Integer> indexTask = threads.submit(() -> build(indexer, done));
             Future<Integer> searchTask = threads.submit(() -> search(store, done));
@@ -42,7 +42,7 @@ class ConcurrentGraphScenario {
                 for (int version = 1; version <= OPERATIONS; version++) {
                     int id = random.nextInt(IDS);
                     if (random.nextInt(10) == 0) {
-                        store.remove(0, id);
+                        TestStores.remove(store, 0, id);
                     } else {
                         TestVectors.put(store, id, version, vector(id, version));
                     }

@@ -38,7 +38,7 @@ class ConcurrentSearchScenario {
     @Tag("extended")
     void everySearchReturnsEachPermanentPointOnceWithCorrectScore() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.DOT));
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.DOT));
                 ExecutorService threads = Executors.newFixedThreadPool(2)) {
             UnsafeBuffer vector = buffer(new float[DIMENSION]);
             UnsafeBuffer payload = new UnsafeBuffer(new byte[Long.BYTES]);
@@ -55,7 +55,7 @@ class ConcurrentSearchScenario {
                 for (int version = 1; version <= OPERATIONS; version++) {
                     int id = random.nextInt(PERMANENT + TRANSIENT);
                     if (id >= PERMANENT && random.nextBoolean()) {
-                        store.remove(0, id);
+                        TestStores.remove(store, 0, id);
                     } else {
                         upsert(store, id, version, vector, payload);
                     }
@@ -127,7 +127,7 @@ class ConcurrentSearchScenario {
             vector.putFloat(i * Float.BYTES, values[i], ByteOrder.LITTLE_ENDIAN);
         }
         payload.putLong(0, version);
-        store.upsert(0, id, version, vector, 0, payload, 0, Long.BYTES);
+        TestStores.upsert(store, 0, id, version, vector, 0, payload, 0, Long.BYTES);
     }
 
     private static void fill(float[] vector, long id, long version) {

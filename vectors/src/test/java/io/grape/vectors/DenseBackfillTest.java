@@ -2,11 +2,12 @@ package io.grape.vectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.vectors.graph.GraphCounter;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.StoreManifest;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ class DenseBackfillTest {
     void unchangedVectorsKeepTheirEdgesWithoutASearch() {
         List<Integer> ids = new ArrayList<>(IntStream.range(0, POINTS).boxed().toList());
         for (int round = 1; round <= 4; round++) {
-            long insertions = store.indexer().counters().insertions();
+            long insertions = store.indexer().counters().get(GraphCounter.INSERTIONS);
             for (int i = 0; i < POINTS; i++) {
                 write(ids.get(i), round % 2 == 1);
                 // Some rounds leave the whole backlog to the end.
@@ -66,7 +67,8 @@ class DenseBackfillTest {
             }
             GraphSearchTest.drain(store.indexer());
 
-            assertThat(store.indexer().counters().insertions() - insertions).isLessThan(POINTS / 50);
+            assertThat(store.indexer().counters().get(GraphCounter.INSERTIONS) - insertions)
+                    .isLessThan(POINTS / 50);
             assertEveryPointIsFound();
             Collections.shuffle(ids, random);
         }

@@ -8,11 +8,11 @@ import io.grape.platform.RowHash;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.Hits;
-import io.grape.vectors.query.RowFilter;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.SearchStrategy;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.Hits;
+import io.grape.vectors.search.RowFilter;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.SearchStrategy;
+import io.grape.vectors.search.StoreView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -197,7 +197,7 @@ class EvictedReadsTest {
     }
 
     private static void evict() throws IOException {
-        store.points().checkpoint(1);
+        TestStores.checkpoint(store.points(), 1);
         // Some hosts reclaim idle pages even when memory is free.
         IntStream.range(0, ROWS).forEach(view::idLow);
         CachedPages.unmapAndEvict(directory, "segment-");
@@ -205,16 +205,16 @@ class EvictedReadsTest {
     }
 
     private static void put(int id, int seed) {
-        store.points()
-                .upsert(
-                        RowHash.mix(id),
-                        id,
-                        1,
-                        TestVectors.buffer(vector(seed)),
-                        0,
-                        new UnsafeBuffer(new byte[PAYLOAD_BYTES]),
-                        0,
-                        PAYLOAD_BYTES);
+        TestStores.upsert(
+                store.points(),
+                RowHash.mix(id),
+                id,
+                1,
+                TestVectors.buffer(vector(seed)),
+                0,
+                new UnsafeBuffer(new byte[PAYLOAD_BYTES]),
+                0,
+                PAYLOAD_BYTES);
     }
 
     private static float[] vector(int seed) {

@@ -6,8 +6,8 @@ import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.query.RowFilter;
-import io.grape.vectors.query.SearchParameters;
+import io.grape.vectors.search.RowFilter;
+import io.grape.vectors.search.SearchParameters;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,11 +39,12 @@ final class FilterMeasurement {
         PointStoreConfig config =
                 PointStoreConfig.of(directory, List.of(Column.dense(0, dimension, Metric.EUCLIDEAN)), 16L << 30);
         IndexConfig index = new IndexConfig(true, 1, Long.MAX_VALUE, _ -> GraphConfig.of(dimension));
-        try (VectorCollection collection = VectorCollection.of(PointStore.open(config), index);
+        try (VectorCollection collection = VectorCollection.of(TestStores.open(config), index);
                 TestSearcher searcher = new TestSearcher(collection.points())) {
             Random random = new Random(1);
             for (int row = 0; row < rows; row++) {
-                collection.points().upsert(0, row, 1, clustered(random, dimension), 0, TestVectors.NO_PAYLOAD, 0, 0);
+                TestStores.upsert(
+                        collection.points(), 0, row, 1, clustered(random, dimension), 0, TestVectors.NO_PAYLOAD, 0, 0);
             }
             long workCount = 1;
             while (workCount > 0) {

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.query.RowFilter;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.SearchStrategy;
+import io.grape.vectors.search.RowFilter;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.SearchStrategy;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -47,9 +47,9 @@ class FilteredSearchTest {
 
     @BeforeAll
     static void load(@TempDir Path directory) {
-        store = PointStore.open(
+        store = TestStores.open(
                 PointStoreConfig.of(directory, List.of(Column.dense(0, DIMENSION, Metric.EUCLIDEAN)), 1L << 30));
-        indexer = store.newIndexer(new GraphConfig(DIMENSION, 4_096, 48, 256, 1));
+        indexer = store.newIndexer(0, new GraphConfig(DIMENSION, 4_096, 48, 256, 1));
         Random random = new Random(1);
         for (int row = 0; row < ROWS; row++) {
             VECTORS[row] = TestVectors.random(random, DIMENSION);
@@ -57,7 +57,7 @@ class FilteredSearchTest {
         }
         indexer.buildWork(ROWS - UNINDEXED_ROWS);
         indexer.expectSearches();
-        IntStream.range(0, 20).forEach(i -> indexer.quantizeUnindexedRows());
+        IntStream.range(0, 20).forEach(i -> indexer.buildWork(0));
         searcher = new TestSearcher(store);
     }
 

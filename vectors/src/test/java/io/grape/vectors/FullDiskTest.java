@@ -50,7 +50,7 @@ class FullDiskTest {
 
     @Test
     void upsertOnFullDiskChangesNothingAndSucceedsOnceSpaceIsFreed() throws IOException {
-        try (PointStore store = PointStore.open(config(1 << 15))) {
+        try (PointStore store = TestStores.open(config(1 << 15))) {
             put(store, 0);
             Path filler = fillDisk(0);
             long stored = 1;
@@ -69,10 +69,10 @@ class FullDiskTest {
             put(store, stored);
             StoreManifest manifest = store.captureManifest(1);
             assertThat(manifest.liveCount()).isEqualTo(stored + 1);
-            store.checkpoint(1);
+            TestStores.checkpoint(store, 1);
         }
-        try (PointStore reopened = PointStore.open(config(1 << 15))) {
-            assertThat(reopened.checkpointPosition()).isEqualTo(1);
+        try (PointStore reopened = TestStores.open(config(1 << 15))) {
+            assertThat(TestStores.checkpointPosition(reopened)).isEqualTo(1);
         }
     }
 
@@ -90,7 +90,7 @@ class FullDiskTest {
     private static void put(PointStore store, long id) {
         UnsafeBuffer vector = new UnsafeBuffer(new byte[DIMENSION * Float.BYTES]);
         vector.putFloat(0, id);
-        store.upsert(0, id, id, vector, 0, vector, 0, 64);
+        TestStores.upsert(store, 0, id, id, vector, 0, vector, 0, 64);
     }
 
     /** Creates a file that fills the disk except for the given free space. */

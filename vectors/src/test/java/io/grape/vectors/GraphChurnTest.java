@@ -4,6 +4,7 @@ import static io.grape.platform.testing.TestScale.scaled;
 import static io.grape.vectors.TestVectors.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.vectors.graph.GraphCounter;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import java.nio.file.Path;
@@ -77,14 +78,15 @@ class GraphChurnTest {
         long insertions = 0;
         for (int turnover = 0; turnover <= TURNOVERS; turnover++) {
             if (StoreCompaction.shouldCompact(store.points(), 1)) {
-                insertions += store.indexer().counters().insertions();
+                insertions += store.indexer().counters().get(GraphCounter.INSERTIONS);
                 store = store.compactInto(directory.resolve(Integer.toString(turnover)), false);
-                assertThat(store.indexer().counters().remappedNodes()).isEqualTo(points);
+                assertThat(store.indexer().counters().get(GraphCounter.REMAPPED_NODES))
+                        .isEqualTo(points);
             }
             replaceAll(workload, ids, turnover);
             diskBytes.add(store.points().measureDiskBytes());
         }
-        insertions += store.indexer().counters().insertions();
+        insertions += store.indexer().counters().get(GraphCounter.INSERTIONS);
         List<float[]> queries = Stream.generate(() -> near(centers[random.nextInt(BATCHES)]))
                 .limit(QUERIES)
                 .toList();
@@ -111,7 +113,7 @@ class GraphChurnTest {
         for (int batch = 0; batch < BATCHES; batch++) {
             List<Integer> replaced = ids.subList(batch * size, (batch + 1) * size);
             if (workload == Workload.CLUSTERED) {
-                replaced.forEach(id -> store.points().remove(0, id));
+                replaced.forEach(id -> TestStores.remove(store.points(), 0, id));
                 for (int i = 0; i < centers[batch].length; i++) {
                     centers[batch][i] = (float) random.nextGaussian(2.0 * turnover, 2);
                 }

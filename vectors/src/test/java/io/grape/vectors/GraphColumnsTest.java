@@ -49,9 +49,9 @@ class GraphColumnsTest {
     }
 
     private void checkRecall(Column column, int rows) {
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, List.of(column), 1L << 32));
+        try (PointStore store = TestStores.open(PointStoreConfig.of(directory, List.of(column), 1L << 32));
                 GraphIndexer indexer =
-                        store.newIndexer(new GraphConfig(column.dimension(), 256, 48, TRAINING_ROWS, 1));
+                        store.newIndexer(0, new GraphConfig(column.dimension(), 256, 48, TRAINING_ROWS, 1));
                 TestSearcher searcher = new TestSearcher(store)) {
             Row row = new Row();
             for (int id = 0; id < rows; id++) {

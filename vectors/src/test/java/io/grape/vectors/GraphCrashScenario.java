@@ -5,7 +5,6 @@ import static io.grape.vectors.TestVectors.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.collection.IndexBuilder;
-import io.grape.vectors.collection.IndexingPolicy;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Metric;
 import java.io.BufferedReader;
@@ -99,7 +98,7 @@ class GraphCrashScenario {
         try (VectorCollection collection = open(storeDirectory(), metric);
                 TestSearcher approximate = new TestSearcher(collection.points());
                 TestSearcher exact = new TestSearcher(collection.points())) {
-            long position = collection.points().checkpointPosition();
+            long position = TestStores.checkpointPosition(collection.points());
             Map<Long, Long> model = Operations.model(position);
             assertThat(collection.points().size()).isEqualTo(model.size());
             assertThat(collection.indexedRows())
@@ -150,7 +149,7 @@ class GraphCrashScenario {
 
     static VectorCollection open(Path directory, Metric metric) {
         return VectorCollection.of(
-                PointStore.open(config(directory, DIMENSION, metric)),
+                TestStores.open(config(directory, DIMENSION, metric)),
                 VectorCollectionTest.indexConfig(DIMENSION, 100, 10_000));
     }
 
@@ -174,9 +173,10 @@ class GraphCrashScenario {
 
         static void apply(VectorCollection collection, long n) {
             if (isDelete(n)) {
-                collection.points().remove(0, id(n));
+                TestStores.remove(collection.points(), 0, id(n));
             } else {
-                collection.points().upsert(0, id(n), n, buffer(vector(id(n), n)), 0, TestVectors.NO_PAYLOAD, 0, 0);
+                TestStores.upsert(
+                        collection.points(), 0, id(n), n, buffer(vector(id(n), n)), 0, TestVectors.NO_PAYLOAD, 0, 0);
             }
         }
 
@@ -200,7 +200,7 @@ class GraphCrashScenario {
         private Child() {}
 
         public static void main(String[] arguments) {
-            IndexBuilder builder = new IndexBuilder(IndexingPolicy.IMMEDIATE);
+            IndexBuilder builder = new IndexBuilder(TestStores.IMMEDIATE);
             VectorCollection collection = open(Path.of(arguments[0]), Metric.valueOf(arguments[1]));
             builder.add(collection);
             long n = buildInitialGraph(collection, builder);
@@ -219,14 +219,14 @@ class GraphCrashScenario {
                 }
                 System.out.println(CHECKPOINT_STARTED + n);
                 collection.requestIndexCheckpoint();
-                collection.points().checkpoint(n);
+                TestStores.checkpoint(collection.points(), n);
                 System.out.println(CHECKPOINT_FINISHED + n);
             }
         }
 
         /** Ensures that a graph exists at the time of the crash, however little the indexing thread runs afterwards. */
         private static long buildInitialGraph(VectorCollection collection, IndexBuilder builder) {
-            long n = collection.points().checkpointPosition();
+            long n = TestStores.checkpointPosition(collection.points());
             for (int i = 0; i < OPERATIONS_PER_CHECKPOINT; i++) {
                 Operations.apply(collection, ++n);
             }
@@ -234,7 +234,7 @@ class GraphCrashScenario {
             while (builder.doWork() > 0) {
                 Thread.onSpinWait();
             }
-            collection.points().checkpoint(n);
+            TestStores.checkpoint(collection.points(), n);
             return n;
         }
     }

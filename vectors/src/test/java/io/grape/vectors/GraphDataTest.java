@@ -146,15 +146,15 @@ class GraphDataTest {
     void resultsAreValidAndMeetMinimumRecall(Distribution distribution, int dimension, Metric metric) {
         int rows = dimension > 1_000 ? 120 : 240;
         Random random = new Random(31L * dimension + distribution.ordinal());
-        try (PointStore store = PointStore.open(config(directory, dimension, metric));
-                GraphIndexer indexer = store.newIndexer(new GraphConfig(dimension, 256, 48, 16, 1));
+        try (PointStore store = TestStores.open(config(directory, dimension, metric));
+                GraphIndexer indexer = store.newIndexer(0, new GraphConfig(dimension, 256, 48, 16, 1));
                 TestSearcher approximate = new TestSearcher(store);
                 TestSearcher exact = new TestSearcher(store)) {
             for (int row = 0; row < rows; row++) {
                 put(store, row, 1, distribution.vector(dimension, row, random));
             }
             for (int id = 0; id < rows; id += 9) {
-                store.remove(0, id);
+                TestStores.remove(store, 0, id);
             }
             GraphSearchTest.drain(indexer);
             int hits = 0;

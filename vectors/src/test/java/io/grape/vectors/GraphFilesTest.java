@@ -48,13 +48,13 @@ class GraphFilesTest {
     void createIntactStore() {
         intactDir = directory.resolve("intact");
         corruptDir = directory.resolve("corrupt");
-        try (PointStore store = PointStore.open(config(intactDir, DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION))) {
+        try (PointStore store = TestStores.open(config(intactDir, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(DIMENSION))) {
             for (int id = 0; id < POINTS; id++) {
                 put(store, id, 1, vector(id));
             }
             GraphSearchTest.drain(indexer);
-            store.checkpoint(1);
+            TestStores.checkpoint(store, 1);
         }
     }
 
@@ -134,8 +134,8 @@ class GraphFilesTest {
     void indexingSurvivesCorruptionOfOpenGraph() throws IOException {
         for (int seed = 0; seed < 4; seed++) {
             copyIntactStore();
-            try (PointStore store = PointStore.open(config(corruptDir, DIMENSION, Metric.EUCLIDEAN));
-                    GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
+            try (PointStore store = TestStores.open(config(corruptDir, DIMENSION, Metric.EUCLIDEAN));
+                    GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(DIMENSION));
                     TestSearcher searcher = new TestSearcher(store);
                     FileChannel file =
                             FileChannel.open(corruptDir.resolve("graph-" + seed % 2), StandardOpenOption.WRITE)) {
@@ -169,8 +169,8 @@ class GraphFilesTest {
     @Test
     void unreadableNodePageIsDetectedAndTriggersRebuildOnReopen() throws IOException {
         copyIntactStore();
-        try (PointStore store = PointStore.open(config(corruptDir, DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
+        try (PointStore store = TestStores.open(config(corruptDir, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(DIMENSION));
                 FileChannel channel = FileChannel.open(corruptDir.resolve("graph-0"), StandardOpenOption.WRITE)) {
             long length = channel.size();
             channel.truncate(4096);
@@ -206,8 +206,8 @@ class GraphFilesTest {
 
     /** Validates search results before and after indexing, and returns the number of rows that were indexed on open. */
     private long openAndSearch() {
-        try (PointStore store = PointStore.open(config(corruptDir, DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
+        try (PointStore store = TestStores.open(config(corruptDir, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(DIMENSION));
                 TestSearcher searcher = new TestSearcher(store)) {
             long recoveredRows = indexer.indexedRows();
             assertValidResults(searcher);

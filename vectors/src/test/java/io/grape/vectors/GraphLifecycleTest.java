@@ -7,12 +7,13 @@ import static io.grape.vectors.TestVectors.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.graph.GraphCounter;
 import io.grape.vectors.graph.GraphSearcher;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.StoreView;
+import io.grape.vectors.search.WorkMeter;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
@@ -48,18 +49,18 @@ class GraphLifecycleTest {
     @Test
     void maintenanceRemovesDeletedNodesAndKeepsLiveNodesReachable() {
         Random random = new Random(13);
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             for (int id = 0; id < POINTS; id++) {
                 put(store, id, 1, clustered(random));
             }
             GraphSearchTest.drain(indexer);
             for (int id = 0; id < POINTS - 200; id++) {
-                store.remove(0, id);
+                TestStores.remove(store, 0, id);
             }
             GraphSearchTest.drain(indexer);
             // Some deleted nodes may remain: those deleted after the last pass, or too few to trigger one.
-            assertThat(indexer.nodeCount()).isBetween(200L, Math.max(350L, POINTS / 16));
+            assertThat(TestStores.graphNodes(store)).isBetween(200L, Math.max(350L, POINTS / 16));
             try (GraphSearcher searcher =
                     new GraphSearcher(Objects.requireNonNull(store.graph(0)).graph())) {
                 searcher.begin();
@@ -71,7 +72,7 @@ class GraphLifecycleTest {
                     live += store.writerView().isLive(searcher.row(i)) ? 1 : 0;
                 }
                 assertThat(live).isBetween(195, 200);
-                assertThat(found).isLessThanOrEqualTo((int) indexer.nodeCount());
+                assertThat(found).isLessThanOrEqualTo((int) TestStores.graphNodes(store));
             }
         }
     }
@@ -79,16 +80,16 @@ class GraphLifecycleTest {
     @Test
     void indexerSkipsRowsOverwrittenWhileInBacklog() {
         Random random = new Random(16);
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             overwriteAll(store, 1, random);
             GraphSearchTest.drain(indexer);
             for (int version = 2; version <= 30; version++) {
                 overwriteAll(store, version, random);
             }
-            long before = indexer.counters().insertions();
+            long before = indexer.counters().get(GraphCounter.INSERTIONS);
             GraphSearchTest.drain(indexer);
-            long insertedNodes = indexer.counters().insertions() - before;
+            long insertedNodes = indexer.counters().get(GraphCounter.INSERTIONS) - before;
             assertThat(indexer.backlog()).isZero();
             // A few nodes are inserted again when their deleted neighbors are removed.
             assertThat(insertedNodes).isBetween(1_000L, 1_300L);
@@ -100,13 +101,13 @@ class GraphLifecycleTest {
     @Test
     void indexerSkipsOverwrittenRowsEvenIfMostOfBacklogIsLive() {
         Random random = new Random(17);
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             for (int i = 0; i < 2_200; i++) {
                 put(store, i % 1_200, i, clustered(random));
             }
             GraphSearchTest.drain(indexer);
-            assertThat(indexer.counters().insertions()).isEqualTo(1_200);
+            assertThat(indexer.counters().get(GraphCounter.INSERTIONS)).isEqualTo(1_200);
             assertThat(recall(store, new Random(12))).isGreaterThan(0.9);
         }
     }
@@ -114,7 +115,7 @@ class GraphLifecycleTest {
     @Test
     void scanSkipsRunsOfOverwrittenRows() {
         Random random = new Random(18);
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
                 TestSearcher searcher = new TestSearcher(store)) {
             for (int version = 1; version <= 3; version++) {
                 overwriteAll(store, version, random);
@@ -133,8 +134,8 @@ class GraphLifecycleTest {
     @Test
     void efGrowsWithFractionOfDeletedNodes() {
         Random random = new Random(17);
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig());
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig());
                 TestSearcher searcher = new TestSearcher(store)) {
             for (int id = 0; id < 1_000; id++) {
                 put(store, id, 1, clustered(random));
@@ -144,12 +145,12 @@ class GraphLifecycleTest {
             assertThat(searcher.ef()).isEqualTo(100);
             // Too few deletions to trigger graph maintenance.
             for (int id = 0; id < 90; id++) {
-                store.remove(0, id);
+                TestStores.remove(store, 0, id);
             }
             searcher.search(buffer(clustered(random)), 0, K, 100);
             assertThat(searcher.ef()).isEqualTo(110);
             for (int id = 90; id < 900; id++) {
-                store.remove(0, id);
+                TestStores.remove(store, 0, id);
             }
             searcher.search(buffer(clustered(random)), 0, K, 100);
             assertThat(searcher.ef()).as("capped at twice the requested ef").isEqualTo(200);
@@ -159,8 +160,8 @@ class GraphLifecycleTest {
     @Test
     void rowsAppendedAfterSnapshotIncreaseEfOnlyOnceIndexed() {
         Random random = new Random(18);
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig());
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig());
                 StoreView view = store.newView()) {
             overwriteAll(store, 1, random);
             GraphSearchTest.drain(indexer);
@@ -183,23 +184,23 @@ class GraphLifecycleTest {
     void reopenedGraphIsSearchableImmediatelyAndIndexesNewRows() {
         Random random = new Random(14);
         double recallBefore;
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.COSINE));
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.COSINE));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             for (int id = 0; id < POINTS; id++) {
                 put(store, id, 1, clustered(random));
             }
             GraphSearchTest.drain(indexer);
             recallBefore = recall(store, new Random(15));
-            store.checkpoint(7);
+            TestStores.checkpoint(store, 7);
             for (int id = POINTS; id < POINTS + 100; id++) {
                 put(store, id, 1, clustered(random));
             }
             GraphSearchTest.drain(indexer);
         }
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.COSINE));
-                GraphIndexer indexer = store.newIndexer(graphConfig());
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.COSINE));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig());
                 TestSearcher searcher = new TestSearcher(store)) {
-            assertThat(store.checkpointPosition()).isEqualTo(7);
+            assertThat(TestStores.checkpointPosition(store)).isEqualTo(7);
             assertThat(indexer.backlog())
                     .as("nodes left unreachable by the rollback")
                     .isLessThan(POINTS / 50);
@@ -221,19 +222,19 @@ class GraphLifecycleTest {
     @Test
     void storeReopenedAtEarlierStateKeepsGraphForRemainingRows() {
         Random random = new Random(21);
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             for (int id = 0; id < 600; id++) {
                 put(store, id, 1, clustered(random));
                 if (id == 399) {
-                    store.checkpoint(1);
+                    TestStores.checkpoint(store, 1);
                 }
             }
             GraphSearchTest.drain(indexer);
             indexer.checkpoint();
         }
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             assertThat(store.size()).isEqualTo(400);
             assertThat(indexer.indexedRows()).isEqualTo(400);
             assertThat(indexer.backlog())
@@ -253,13 +254,13 @@ class GraphLifecycleTest {
     @ValueSource(strings = {"graph-0", "graph.manifest"})
     void corruptGraphIsRebuilt(String name) throws IOException {
         Random random = new Random(17);
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             for (int id = 0; id < 300; id++) {
                 put(store, id, 1, clustered(random));
             }
             GraphSearchTest.drain(indexer);
-            store.checkpoint(1);
+            TestStores.checkpoint(store, 1);
         }
         try (RandomAccessFile file =
                 new RandomAccessFile(directory.resolve(name).toFile(), "rw")) {
@@ -268,8 +269,8 @@ class GraphLifecycleTest {
             file.seek(20);
             file.write(value + 1);
         }
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             assertThat(indexer.backlog()).isEqualTo(300);
             GraphSearchTest.drain(indexer);
             assertThat(indexer.backlog()).isZero();
@@ -281,14 +282,14 @@ class GraphLifecycleTest {
     void graphFromAnotherStoreIsDiscarded() throws IOException {
         for (int round = 0; round < 2; round++) {
             Path storeDir = directory.resolve("store-" + round);
-            try (PointStore store = PointStore.open(config(storeDir, DIMENSION, Metric.EUCLIDEAN));
-                    GraphIndexer indexer = store.newIndexer(graphConfig())) {
+            try (PointStore store = TestStores.open(config(storeDir, DIMENSION, Metric.EUCLIDEAN));
+                    GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
                 Random random = new Random(round);
                 for (int id = 0; id < 300; id++) {
                     put(store, id, 1, clustered(random));
                 }
                 GraphSearchTest.drain(indexer);
-                store.checkpoint(1);
+                TestStores.checkpoint(store, 1);
             }
         }
         for (String name : new String[] {"graph-0", "graph-1", "graph.manifest"}) {
@@ -297,8 +298,8 @@ class GraphLifecycleTest {
                     directory.resolve("store-1").resolve(name),
                     java.nio.file.StandardCopyOption.REPLACE_EXISTING);
         }
-        try (PointStore store = PointStore.open(config(directory.resolve("store-1"), DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+        try (PointStore store = TestStores.open(config(directory.resolve("store-1"), DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             assertThat(indexer.backlog()).isEqualTo(300);
         }
     }
@@ -306,8 +307,8 @@ class GraphLifecycleTest {
     @Test
     void indexingWithTwoThreadsPreservesRecall() throws InterruptedException {
         Random random = new Random(19);
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             for (int id = 0; id < POINTS; id++) {
                 put(store, id, 1, clustered(random));
             }

@@ -44,14 +44,14 @@ final class GraphMeasurement {
         FloatBuffer queries = map(arguments[1]).asFloatBuffer();
         IntBuffer groundTruth = map(arguments[2]).asIntBuffer();
         Path directory = Files.createTempDirectory("graph");
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, List.of(column), 16L << 30));
-                GraphIndexer indexer = store.newIndexer(config);
+        try (PointStore store = TestStores.open(PointStoreConfig.of(directory, List.of(column), 16L << 30));
+                GraphIndexer indexer = store.newIndexer(0, config);
                 TestSearcher searcher = new TestSearcher(store)) {
             UnsafeBuffer vector = new UnsafeBuffer(new byte[column.vectorBytes()]);
             int rows = base.capacity() / dimension;
             for (int row = 0; row < rows; row++) {
                 fill(vector, base, row, dimension);
-                store.upsert(0, row, 1, vector, 0, vector, 0, 0);
+                TestStores.upsert(store, 0, row, 1, vector, 0, vector, 0, 0);
             }
             build(indexer, Integer.parseInt(arguments[6]), rows);
             System.out.printf("total file size %d MiB%n", store.fileBytes() >> 20);
@@ -59,12 +59,12 @@ final class GraphMeasurement {
                 measure(searcher, queries, groundTruth, dimension, ef);
             }
             long start = System.nanoTime();
-            store.checkpoint(1);
+            TestStores.checkpoint(store, 1);
             System.out.printf("checkpoint %.0f ms%n", (System.nanoTime() - start) / 1e6);
         }
         long start = System.nanoTime();
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, List.of(column), 16L << 30));
-                GraphIndexer indexer = store.newIndexer(config)) {
+        try (PointStore store = TestStores.open(PointStoreConfig.of(directory, List.of(column), 16L << 30));
+                GraphIndexer indexer = store.newIndexer(0, config)) {
             System.out.printf("open %.1f ms, backlog %d%n", (System.nanoTime() - start) / 1e6, indexer.backlog());
         }
         try (var files = Files.list(directory)) {

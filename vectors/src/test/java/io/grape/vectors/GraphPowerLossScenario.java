@@ -63,7 +63,7 @@ class GraphPowerLossScenario {
                 crashes.add(simulatePowerLoss(store, "graph-" + round, random, checkpoint, n));
                 // A store checkpoint syncs the rows, then the store manifest, then the graph.
                 n = applyOperations(collection, n, random);
-                collection.points().checkpoint(n);
+                TestStores.checkpoint(collection.points(), n);
                 markSynced(store, "segment");
                 markSynced(store, "rows");
                 markSynced(store, "payload");
@@ -159,7 +159,9 @@ class GraphPowerLossScenario {
         try (VectorCollection collection = GraphCrashScenario.open(crash.image(), Metric.EUCLIDEAN);
                 TestSearcher approximate = new TestSearcher(collection.points());
                 TestSearcher exact = new TestSearcher(collection.points())) {
-            assertThat(collection.points().checkpointPosition()).as("%s", crash).isEqualTo(crash.position());
+            assertThat(TestStores.checkpointPosition(collection.points()))
+                    .as("%s", crash)
+                    .isEqualTo(crash.position());
             Map<Long, Long> model = Operations.model(crash.position());
             assertThat(collection.points().size()).isEqualTo(model.size());
             boolean graphReused = collection.indexedRows() > 0;

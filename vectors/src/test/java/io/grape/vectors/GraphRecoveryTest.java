@@ -34,7 +34,7 @@ class GraphRecoveryTest {
     void findsPointsRemovedFromGraphAfterCheckpoint() {
         crashAfter((store, indexer) -> {
             for (int id = 0; id < 450; id++) {
-                store.remove(0, id);
+                TestStores.remove(store, 0, id);
             }
             GraphSearchTest.drain(indexer);
         });
@@ -70,13 +70,13 @@ class GraphRecoveryTest {
     @Test
     void findsPointsWhoseDeletionBeforeIndexingWasRolledBack() {
         try (PointStore store = open();
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             fill(store, 0, 500);
             GraphSearchTest.drain(indexer);
             fill(store, 500, POINTS);
-            store.checkpoint(1);
+            TestStores.checkpoint(store, 1);
             for (int id = 500; id < POINTS; id++) {
-                store.remove(0, id);
+                TestStores.remove(store, 0, id);
             }
             GraphSearchTest.drain(indexer);
             indexer.checkpoint();
@@ -90,13 +90,13 @@ class GraphRecoveryTest {
     void recoversFromRepeatedCrashesDuringReindexing() {
         crashAfter((store, indexer) -> {
             for (int id = 0; id < 450; id++) {
-                store.remove(0, id);
+                TestStores.remove(store, 0, id);
             }
             GraphSearchTest.drain(indexer);
         });
         for (int round = 0; round < 3; round++) {
             try (PointStore store = open();
-                    GraphIndexer indexer = store.newIndexer(graphConfig())) {
+                    GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
                 long previousBacklog = indexer.backlog();
                 assertThat(previousBacklog).isPositive();
                 while (indexer.backlog() == previousBacklog) {
@@ -105,7 +105,7 @@ class GraphRecoveryTest {
                 assertThat(indexer.backlog()).isEqualTo(previousBacklog - 40);
                 assertThat(countFound(store)).isEqualTo(POINTS);
                 if (round == 1) {
-                    store.checkpoint(2);
+                    TestStores.checkpoint(store, 2);
                     assertThat(indexer.isDirty()).isTrue();
                 }
             }
@@ -121,7 +121,7 @@ class GraphRecoveryTest {
     void reindexesWhenAllCheckpointedNodesAreDeleted() {
         StoreManifest manifest;
         try (PointStore store = open();
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             fill(store, 0, POINTS);
             GraphSearchTest.drain(indexer);
             indexer.checkpoint();
@@ -134,7 +134,7 @@ class GraphRecoveryTest {
         GraphConfig defaultEfConfig = new GraphConfig(DIMENSION, 256, 128, 64, 1);
         try (PointStore store =
                         PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN), manifest, Runnable::run);
-                GraphIndexer indexer = store.newIndexer(defaultEfConfig)) {
+                GraphIndexer indexer = store.newIndexer(0, defaultEfConfig)) {
             assertThat(indexer.indexedRows()).isEqualTo(POINTS);
             GraphSearchTest.drain(indexer);
             assertThat(countFound(store)).isEqualTo(POINTS);
@@ -145,15 +145,15 @@ class GraphRecoveryTest {
     void cleanCheckpointNeedsNoRecovery() {
         Path dirtyMarker = directory.resolve("graph.changed");
         try (PointStore store = open();
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             fill(store, 0, POINTS);
             GraphSearchTest.drain(indexer);
             assertThat(dirtyMarker).exists();
-            store.checkpoint(1);
+            TestStores.checkpoint(store, 1);
             assertThat(dirtyMarker).doesNotExist();
         }
         try (PointStore store = open();
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             assertThat(indexer.backlog()).isZero();
             assertThat(countFound(store)).isEqualTo(POINTS);
             GraphSearchTest.drain(indexer);
@@ -161,7 +161,7 @@ class GraphRecoveryTest {
             put(store, POINTS, 1, vector(POINTS));
             GraphSearchTest.drain(indexer);
             assertThat(dirtyMarker).exists();
-            store.checkpoint(2);
+            TestStores.checkpoint(store, 2);
             assertThat(indexer.isDirty()).isFalse();
         }
         assertThat(Files.exists(dirtyMarker)).isFalse();
@@ -169,10 +169,10 @@ class GraphRecoveryTest {
 
     private void crashAfter(BiConsumer<PointStore, GraphIndexer> changes) {
         try (PointStore store = open();
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             fill(store, 0, POINTS);
             GraphSearchTest.drain(indexer);
-            store.checkpoint(1);
+            TestStores.checkpoint(store, 1);
             changes.accept(store, indexer);
             assertThat(indexer.isDirty()).isTrue();
         }
@@ -180,7 +180,7 @@ class GraphRecoveryTest {
 
     private void assertAllAreFound() {
         try (PointStore store = open();
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             assertThat(store.size()).isEqualTo(POINTS);
             assertThat(countFound(store)).as("before reindexing").isEqualTo(POINTS);
             for (long previousBacklog = indexer.backlog();
@@ -192,11 +192,11 @@ class GraphRecoveryTest {
             }
             assertThat(indexer.backlog()).isZero();
             assertThat(countFound(store)).as("after reindexing").isEqualTo(POINTS);
-            store.checkpoint(1);
+            TestStores.checkpoint(store, 1);
             assertThat(indexer.isDirty()).isFalse();
         }
         try (PointStore store = open();
-                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+                GraphIndexer indexer = store.newIndexer(0, graphConfig())) {
             assertThat(indexer.backlog()).isZero();
             assertThat(countFound(store)).as("after another restart").isEqualTo(POINTS);
         }
@@ -225,7 +225,7 @@ class GraphRecoveryTest {
     }
 
     private PointStore open() {
-        return PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+        return TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
     }
 
     private static void fill(PointStore store, int from, int to) {

@@ -62,8 +62,8 @@ class GraphReplicasTest {
     private byte[] buildGraphOnGrid(String name) throws IOException {
         Random data = new Random(19);
         float[] vector = new float[DIMENSION];
-        try (PointStore store = PointStore.open(config(directory.resolve(name), DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION))) {
+        try (PointStore store = TestStores.open(config(directory.resolve(name), DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(DIMENSION))) {
             for (int id = 0; id < POINTS; id++) {
                 for (int i = 0; i < DIMENSION; i++) {
                     vector[i] = data.nextInt(8) / 10f;
@@ -77,13 +77,13 @@ class GraphReplicasTest {
 
     private long resultHash(String name, Random schedule, int meanIndexInterval, boolean withUpdates) {
         Random data = new Random(17);
-        try (PointStore store = PointStore.open(config(directory.resolve(name), DIMENSION, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
+        try (PointStore store = TestStores.open(config(directory.resolve(name), DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(DIMENSION));
                 TestSearcher searcher = new TestSearcher(store)) {
             for (int i = 0; i < POINTS; i++) {
                 put(store, withUpdates ? i % 1_500 : i, i, TestVectors.random(data, DIMENSION));
                 if (withUpdates && i % 17 == 0) {
-                    store.remove(0, i * 37L % 1_200);
+                    TestStores.remove(store, 0, i * 37L % 1_200);
                 }
                 if (schedule.nextInt(meanIndexInterval) == 0) {
                     indexer.buildWork(1 + schedule.nextInt(30));

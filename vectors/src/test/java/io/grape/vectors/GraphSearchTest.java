@@ -36,8 +36,8 @@ class GraphSearchTest {
     void graphSearchHasHighRecallAndExactScores(Metric metric) {
         int dimension = 24;
         Random random = new Random(2);
-        try (PointStore store = PointStore.open(config(directory, dimension, metric));
-                GraphIndexer indexer = store.newIndexer(graphConfig(dimension));
+        try (PointStore store = TestStores.open(config(directory, dimension, metric));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig(dimension));
                 TestSearcher approximate = new TestSearcher(store);
                 TestSearcher exact = new TestSearcher(store)) {
             for (int id = 0; id < 600; id++) {
@@ -53,8 +53,8 @@ class GraphSearchTest {
     void earlyOutliersDoNotReduceRecall() {
         int dimension = 24;
         Random random = new Random(2);
-        try (PointStore store = PointStore.open(config(directory, dimension, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig(dimension));
+        try (PointStore store = TestStores.open(config(directory, dimension, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig(dimension));
                 TestSearcher approximate = new TestSearcher(store);
                 TestSearcher exact = new TestSearcher(store)) {
             for (int id = 0; id < 600; id++) {
@@ -73,8 +73,8 @@ class GraphSearchTest {
         int rows = 800;
         int dimension = 100;
         float[][] words = readWordVectors(rows + 40, dimension);
-        try (PointStore store = PointStore.open(config(directory, dimension, Metric.COSINE));
-                GraphIndexer indexer = store.newIndexer(graphConfig(dimension));
+        try (PointStore store = TestStores.open(config(directory, dimension, Metric.COSINE));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig(dimension));
                 TestSearcher approximate = new TestSearcher(store);
                 TestSearcher exact = new TestSearcher(store)) {
             for (int id = 0; id < rows; id++) {
@@ -93,8 +93,8 @@ class GraphSearchTest {
     void scansUnindexedRowsAndSkipsDeletedRows() {
         int dimension = 8;
         Random random = new Random(4);
-        try (PointStore store = PointStore.open(config(directory, dimension, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig(dimension));
+        try (PointStore store = TestStores.open(config(directory, dimension, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig(dimension));
                 TestSearcher searcher = new TestSearcher(store)) {
             for (int id = 0; id < 500; id++) {
                 put(store, id, 1, TestVectors.random(random, dimension));
@@ -112,7 +112,7 @@ class GraphSearchTest {
             assertThat(searcher.idLow(0)).isEqualTo(1_000);
             assertThat(searcher.scannedRows()).isZero();
             put(store, 1_000, 2, TestVectors.random(random, dimension));
-            store.remove(0, searcher.idLow(1));
+            TestStores.remove(store, 0, searcher.idLow(1));
             long deleted = searcher.idLow(1);
             searcher.search(buffer(target), 0, 400, 500);
             Set<Long> seen = new HashSet<>();
@@ -126,15 +126,15 @@ class GraphSearchTest {
 
     @Test
     void fallsBackToExactSearchWhenGraphYieldsTooFewResults() {
-        try (PointStore store = PointStore.open(config(directory, 2, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig(2));
+        try (PointStore store = TestStores.open(config(directory, 2, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig(2));
                 TestSearcher searcher = new TestSearcher(store)) {
             for (int id = 0; id < 300; id++) {
                 put(store, id, 1, id, 0);
             }
             drain(indexer);
             for (int id = 0; id < 250; id++) {
-                store.remove(0, id);
+                TestStores.remove(store, 0, id);
             }
             assertThat(searcher.search(buffer(0, 0), 0, 50, 50)).isEqualTo(50);
             assertThat(searcher.idLow(0)).isEqualTo(250);
@@ -144,8 +144,8 @@ class GraphSearchTest {
 
     @Test
     void indexesDuplicateAndZeroVectors() {
-        try (PointStore store = PointStore.open(config(directory, 3, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(graphConfig(3));
+        try (PointStore store = TestStores.open(config(directory, 3, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig(3));
                 TestSearcher searcher = new TestSearcher(store)) {
             for (int id = 0; id < 400; id++) {
                 put(store, id, 1, id % 3 == 0 ? 0 : 1, 0, 0);
@@ -159,7 +159,7 @@ class GraphSearchTest {
 
     @Test
     void searchIsExactWithoutGraph() {
-        try (PointStore store = PointStore.open(config(directory, 2, Metric.DOT));
+        try (PointStore store = TestStores.open(config(directory, 2, Metric.DOT));
                 TestSearcher searcher = new TestSearcher(store)) {
             put(store, 1, 1, 1, 1);
             assertThat(searcher.search(buffer(1, 1), 0, 1, 10)).isEqualTo(1);
@@ -169,8 +169,8 @@ class GraphSearchTest {
 
     @Test
     void searchStillWorksWhenGraphExceedsBudget() {
-        try (PointStore store = PointStore.open(config(directory, 8, Metric.EUCLIDEAN, 300_000));
-                GraphIndexer indexer = store.newIndexer(new GraphConfig(8, 1 << 14, 64, 1, 1));
+        try (PointStore store = TestStores.open(config(directory, 8, Metric.EUCLIDEAN, 300_000));
+                GraphIndexer indexer = store.newIndexer(0, new GraphConfig(8, 1 << 14, 64, 1, 1));
                 TestSearcher searcher = new TestSearcher(store)) {
             put(store, 1, 1, new float[8]);
             assertThatThrownBy(() -> indexer.buildWork(1))

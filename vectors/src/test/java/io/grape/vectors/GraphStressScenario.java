@@ -5,10 +5,10 @@ import static io.grape.vectors.TestVectors.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.query.Hits;
-import io.grape.vectors.query.RowFilter;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.Hits;
+import io.grape.vectors.search.RowFilter;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.StoreView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -51,8 +51,8 @@ class GraphStressScenario {
 
     @Test
     void resultsAreLivePointsWithCorrectScoresUnderConcurrency() throws Exception {
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN, 4L << 30));
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN, 4L << 30));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(DIMENSION));
                 GraphIndexer worker = indexer.newWorker();
                 ExecutorService threads = Executors.newFixedThreadPool(4)) {
             List<Future<Integer>> tasks = new ArrayList<>();
@@ -80,13 +80,13 @@ class GraphStressScenario {
             boolean isDelete = random.nextInt(8) == 0;
             startedVersions.set(id, isDelete ? -version : version);
             if (isDelete) {
-                store.remove(0, id);
+                TestStores.remove(store, 0, id);
             } else {
                 TestVectors.put(store, id, version, vector(id, version));
             }
             completedVersions.set(id, isDelete ? -version : version);
             if (version % 500 == 0) {
-                store.checkpoint(version);
+                TestStores.checkpoint(store, version);
             }
             if (version % 16 == 0) {
                 Thread.yield();

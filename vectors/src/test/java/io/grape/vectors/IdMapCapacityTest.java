@@ -43,7 +43,7 @@ class IdMapCapacityTest {
 
     /** Returns a configuration whose budget barely covers the rows and the initial id map. */
     private PointStoreConfig tightConfig() {
-        try (PointStore store = PointStore.open(config("unconstrained", 1L << 30))) {
+        try (PointStore store = TestStores.open(config("unconstrained", 1L << 30))) {
             createFiles(store);
             return config("tight", store.fileBytes() + SPARE_BYTES);
         }
@@ -65,14 +65,14 @@ class IdMapCapacityTest {
 
     @Test
     void capacityCheckAccountsForIdMap() {
-        try (PointStore store = PointStore.open(tightConfig())) {
+        try (PointStore store = TestStores.open(tightConfig())) {
             assertThat(fillToCapacity(store)).isBetween(ID_ENTRIES / 2, ID_ENTRIES);
         }
     }
 
     @Test
     void fullMapAllowsDeletesAndGrowsWithLargerBudget() {
-        try (PointStore store = PointStore.open(tightConfig())) {
+        try (PointStore store = TestStores.open(tightConfig())) {
             createFiles(store);
 
             assertThatThrownBy(() -> {
@@ -84,10 +84,10 @@ class IdMapCapacityTest {
                             VectorsException.class,
                             ex -> assertThat(ex.reason()).isEqualTo(Reason.BUDGET_EXCEEDED));
             assertThat(store.size()).isBetween(ID_ENTRIES / 2L, (long) ID_ENTRIES);
-            assertThat(store.remove(0, 0)).isTrue();
-            store.checkpoint(1);
+            assertThat(TestStores.remove(store, 0, 0)).isTrue();
+            TestStores.checkpoint(store, 1);
         }
-        try (PointStore store = PointStore.open(config("tight", 1L << 30))) {
+        try (PointStore store = TestStores.open(config("tight", 1L << 30))) {
             for (int id = 0; id < 2 * ID_ENTRIES; id++) {
                 put(store, id, 3, 1, 1);
             }
@@ -99,14 +99,14 @@ class IdMapCapacityTest {
     void fullStoreCanRebuildIdMapWithinBudget() {
         PointStoreConfig config = tightConfig();
         int points;
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             points = fillToCapacity(store);
-            store.checkpoint(1);
+            TestStores.checkpoint(store, 1);
         }
 
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             assertThat(store.size()).isEqualTo(points);
-            assertThat(store.remove(0, 0)).isTrue();
+            assertThat(TestStores.remove(store, 0, 0)).isTrue();
         }
     }
 
@@ -117,13 +117,13 @@ class IdMapCapacityTest {
         long resizedMapBytes = 2L * ID_ENTRIES * 40;
         PointStoreConfig unconstrained = config("unconstrained", 1L << 30, rows);
         long budget;
-        try (PointStore store = PointStore.open(unconstrained)) {
+        try (PointStore store = TestStores.open(unconstrained)) {
             for (int id = 0; id < 600; id++) {
                 put(store, id, 1, 1, 1);
             }
             budget = store.fileBytes() + resizedMapBytes;
         }
-        try (PointStore store = PointStore.open(config("tight", budget, rows))) {
+        try (PointStore store = TestStores.open(config("tight", budget, rows))) {
             for (int id = 0; id < 600; id++) {
                 put(store, id, 1, 1, 1);
             }

@@ -27,15 +27,15 @@ class IdMapGrowthTest {
         PointStoreConfig config = config(directory, 2, Metric.DOT);
         Random random = new Random(5);
         Map<Long, Long> versions = new HashMap<>();
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             for (long version = 1; version <= 6_000; version++) {
                 applyWrite(store, versions, random.nextInt(4_000), version, random.nextInt(5) == 0);
             }
             assertThat(store.idMapEntries()).isGreaterThan(config.initialIdEntries());
             assertContents(store, versions);
-            store.checkpoint(6_000);
+            TestStores.checkpoint(store, 6_000);
         }
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             assertContents(store, versions);
         }
     }
@@ -50,7 +50,7 @@ class IdMapGrowthTest {
         PointStoreConfig config = config(directory, 2, Metric.DOT);
         Random random = new Random(seed);
         Map<Long, Long> versions = new HashMap<>();
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             long version = 0;
             // Double the id range each round, so that each resize copies many entries relative to the concurrent
             // writes.
@@ -67,7 +67,7 @@ class IdMapGrowthTest {
 
     @Test
     void upsertLooksItsIdUpOnce() {
-        try (PointStore store = PointStore.open(config(directory, 2, Metric.DOT))) {
+        try (PointStore store = TestStores.open(config(directory, 2, Metric.DOT))) {
             put(store, 7, 1, 1, 1);
             put(store, 7, 2, 1, 1);
             put(store, 7, 3, 2, 2);
@@ -81,7 +81,7 @@ class IdMapGrowthTest {
     private static void applyWrite(
             PointStore store, Map<Long, Long> versions, long id, long version, boolean isDelete) {
         if (isDelete) {
-            store.remove(0, id);
+            TestStores.remove(store, 0, id);
             versions.remove(id);
         } else {
             put(store, id, version, id, version);
@@ -94,17 +94,17 @@ class IdMapGrowthTest {
     @Timeout(60)
     void discardTaskWaitsForReadersWithoutBlockingWriter() throws InterruptedException {
         PointStoreConfig config = config(directory, 2, Metric.DOT);
-        PointStore store = PointStore.open(config);
+        PointStore store = TestStores.open(config);
         ReaderPins.Pin reader = store.pins().newPin();
         store.enter(reader);
         Thread closer = Thread.ofPlatform().daemon().start(store.beginDiscard());
         while (closer.isAlive() && closer.getState() != Thread.State.TIMED_WAITING) {
             Thread.yield();
         }
-        assertThatThrownBy(() -> PointStore.open(config)).hasMessageContaining("in use");
+        assertThatThrownBy(() -> TestStores.open(config)).hasMessageContaining("in use");
         reader.leave();
         closer.join();
-        PointStore.open(config).close();
+        TestStores.open(config).close();
     }
 
     private static void assertContents(PointStore store, Map<Long, Long> versions) {

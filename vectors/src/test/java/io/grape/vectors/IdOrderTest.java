@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.RowCursor;
-import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.RowCursor;
+import io.grape.vectors.search.StoreView;
+import io.grape.vectors.search.WorkMeter;
 import io.grape.vectors.segment.StoreManifest;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -33,7 +33,7 @@ class IdOrderTest {
                 2 * ROWS,
                 _ -> Long.MAX_VALUE,
                 _ -> {});
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             Row row = new Row();
             for (int id = 0; id <= rows; id++) {
                 store.put(row.reset(0, id, 1));
@@ -73,7 +73,7 @@ class IdOrderTest {
                 2 * ROWS,
                 _ -> Long.MAX_VALUE,
                 _ -> {});
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             Row row = new Row();
             for (long id : ids) {
                 store.put(row.reset(id << 1, ~id, 1));

@@ -2,13 +2,14 @@ package io.grape.vectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.vectors.graph.GraphCounters;
+import io.grape.platform.Counters;
+import io.grape.vectors.graph.GraphCounter;
 import io.grape.vectors.graph.GraphSearcher;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Datatype;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.WorkMeter;
 import io.grape.vectors.segment.StoreManifest;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,16 +50,16 @@ class IncrementalMaintenanceTest {
     void everyStepOfARepairIsBoundedAndInsertsARow(int deleted) {
         fill(COLUMN);
         delete(deleted);
-        GraphCounters counters = store.indexer().counters();
+        Counters<GraphCounter> counters = store.indexer().counters();
         for (int id = POINTS; id < 2 * POINTS; id++) {
             put(id);
-            long maintained = counters.maintainedNodes();
+            long maintained = counters.get(GraphCounter.MAINTAINED_NODES);
             store.indexer().buildWork(1);
             assertThat(store.indexer().backlog()).isZero();
-            assertThat(counters.maintainedNodes() - maintained).isLessThanOrEqualTo(NODES_PER_STEP);
+            assertThat(counters.get(GraphCounter.MAINTAINED_NODES) - maintained).isLessThanOrEqualTo(NODES_PER_STEP);
         }
-        assertThat(counters.maintainedNodes()).isBetween((long) POINTS, 11L * deleted);
-        assertThat(store.indexer().nodeCount()).isLessThan(2 * POINTS - deleted * 3 / 4);
+        assertThat(counters.get(GraphCounter.MAINTAINED_NODES)).isBetween((long) POINTS, 11L * deleted);
+        assertThat(TestStores.graphNodes(store.points())).isLessThan(2 * POINTS - deleted * 3 / 4);
         assertSearchable();
     }
 
@@ -79,7 +80,7 @@ class IncrementalMaintenanceTest {
         }
         workers.forEach(CompletableFuture::join);
 
-        assertThat(store.indexer().nodeCount()).isBetween((long) POINTS, POINTS * 6L / 5);
+        assertThat(TestStores.graphNodes(store.points())).isBetween((long) POINTS, POINTS * 6L / 5);
         assertSearchable();
     }
 
@@ -90,14 +91,14 @@ class IncrementalMaintenanceTest {
         fill(COLUMN);
         delete(POINTS / 2);
         store.indexer().buildWork(steps);
-        store.points().checkpoint(1);
+        TestStores.checkpoint(store.points(), 1);
         assertThat(store.indexer().isDirty())
                 .as("reopening checks reachability")
                 .isTrue();
         reopen();
         store.drain();
 
-        assertThat(store.indexer().nodeCount()).isBetween(POINTS / 2L, POINTS * 3L / 5);
+        assertThat(TestStores.graphNodes(store.points())).isBetween(POINTS / 2L, POINTS * 3L / 5);
         assertSearchable();
     }
 
@@ -116,11 +117,11 @@ class IncrementalMaintenanceTest {
 
         int live = POINTS - deleted;
         assertThat(store.indexers())
-                .extracting(indexer -> (int) indexer.counters().remappedNodes())
+                .extracting(indexer -> (int) indexer.counters().get(GraphCounter.REMAPPED_NODES))
                 .containsExactly(live, live / 2, live / 2, live / 2);
         assertThat(store.indexers())
-                .allSatisfy(
-                        indexer -> assertThat(indexer.counters().insertions()).isLessThan(live / 20));
+                .allSatisfy(indexer -> assertThat(indexer.counters().get(GraphCounter.INSERTIONS))
+                        .isLessThan(live / 20));
         assertSearchable();
     }
 
@@ -130,8 +131,8 @@ class IncrementalMaintenanceTest {
 
         store = store.compactInto(directory.resolve("target"), true);
 
-        assertThat(store.indexer().counters().remappedNodes()).isZero();
-        assertThat(store.indexer().counters().insertions()).isEqualTo(POINTS);
+        assertThat(store.indexer().counters().get(GraphCounter.REMAPPED_NODES)).isZero();
+        assertThat(store.indexer().counters().get(GraphCounter.INSERTIONS)).isEqualTo(POINTS);
     }
 
     @Test
@@ -140,12 +141,12 @@ class IncrementalMaintenanceTest {
         IntStream.range(POINTS, POINTS + 270).forEach(this::put);
         store.drain();
         delete(POINTS);
-        GraphCounters source = store.indexer().counters();
+        Counters<GraphCounter> source = store.indexer().counters();
 
         store = store.compactInto(directory.resolve("target"), false);
 
-        assertThat(source.maintainedNodes()).isZero();
-        assertThat(store.indexer().counters().insertions()).isEqualTo(270);
+        assertThat(source.get(GraphCounter.MAINTAINED_NODES)).isZero();
+        assertThat(store.indexer().counters().get(GraphCounter.INSERTIONS)).isEqualTo(270);
     }
 
     @ParameterizedTest
@@ -168,8 +169,9 @@ class IncrementalMaintenanceTest {
         }
         store.drain();
 
-        assertThat(store.indexer().counters().remappedNodes()).isGreaterThan(POINTS * 3 / 4);
-        assertThat(store.indexer().nodeCount()).isBetween(store.points().size(), POINTS * 6L / 5);
+        assertThat(store.indexer().counters().get(GraphCounter.REMAPPED_NODES)).isGreaterThan(POINTS * 3 / 4);
+        assertThat(TestStores.graphNodes(store.points()))
+                .isBetween(store.points().size(), POINTS * 6L / 5);
         assertSearchable();
     }
 
@@ -181,7 +183,7 @@ class IncrementalMaintenanceTest {
         compactWithSteps(steps);
         store.drain();
 
-        assertThat(store.indexer().counters().insertions())
+        assertThat(store.indexer().counters().get(GraphCounter.INSERTIONS))
                 .isEqualTo(store.points().size());
         assertSearchable();
     }
@@ -190,7 +192,7 @@ class IncrementalMaintenanceTest {
     @Tag("extended")
     void crashDuringTheRemapLeavesNoPartialGraph() {
         compactWithSteps(180);
-        store.points().checkpoint(1);
+        TestStores.checkpoint(store.points(), 1);
         reopen();
 
         assertThat(store.indexer().indexedRows()).isZero();
@@ -207,7 +209,7 @@ class IncrementalMaintenanceTest {
         reopen();
         store.drain();
 
-        assertThat(store.indexer().counters().insertions()).isZero();
+        assertThat(store.indexer().counters().get(GraphCounter.INSERTIONS)).isZero();
         assertSearchable();
     }
 
@@ -223,7 +225,7 @@ class IncrementalMaintenanceTest {
 
         store = store.compactInto(directory.resolve("target"), false);
 
-        assertThat(store.indexer().counters().remappedNodes()).isEqualTo(POINTS);
+        assertThat(store.indexer().counters().get(GraphCounter.REMAPPED_NODES)).isEqualTo(POINTS);
         assertThat(estimationError()).isPositive();
         assertSearchable();
     }
@@ -281,7 +283,7 @@ class IncrementalMaintenanceTest {
 
     /** Deletes scattered points, with even and odd ids in turn. */
     private void delete(int count) {
-        IntStream.range(0, count).forEach(i -> store.points().remove(0, i * 773L % POINTS));
+        IntStream.range(0, count).forEach(i -> TestStores.remove(store.points(), 0, i * 773L % POINTS));
     }
 
     private float[] vector(int dimension) {

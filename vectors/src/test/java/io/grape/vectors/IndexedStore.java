@@ -14,7 +14,7 @@ record IndexedStore(PointStore points, List<GraphIndexer> indexers) implements A
     private static final int K = 10;
 
     static IndexedStore open(Path directory, List<Column> columns) {
-        return of(PointStore.open(config(directory, columns)));
+        return of(TestStores.open(config(directory, columns)));
     }
 
     static IndexedStore open(Path directory, StoreManifest manifest) {

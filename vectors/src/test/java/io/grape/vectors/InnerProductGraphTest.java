@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.query.RowFilter;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.SearchStrategy;
+import io.grape.vectors.search.RowFilter;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.SearchStrategy;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.function.IntFunction;
@@ -76,8 +76,8 @@ class InnerProductGraphTest {
     @ParameterizedTest
     @ValueSource(strings = {"DOT", "COSINE"})
     void scansOnlyIfTheBestProductsAreNegative(Metric metric) {
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, metric));
-                GraphIndexer indexer = store.newIndexer(graphConfig(DIMENSION));
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, metric));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig(DIMENSION));
                 TestSearcher searcher = new TestSearcher(store)) {
             fill(store, 0, POINTS, id -> positiveVector());
             GraphSearchTest.drain(indexer);
@@ -102,8 +102,8 @@ class InnerProductGraphTest {
 
     @Test
     void findsUnindexedRowAndSkipsDeletedRow() {
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.DOT));
-                GraphIndexer indexer = store.newIndexer(graphConfig(DIMENSION));
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.DOT));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig(DIMENSION));
                 TestSearcher searcher = new TestSearcher(store)) {
             fill(store, 0, 300, id -> randomVector(DIMENSION));
             GraphSearchTest.drain(indexer);
@@ -113,12 +113,12 @@ class InnerProductGraphTest {
             // Enough unindexed rows to trigger quantization under the other metrics.
             fill(store, 300, POINTS, id -> scaled(randomVector(DIMENSION), 1e-3f));
             put(store, POINTS, 1, scaled(query.clone(), 100));
-            indexer.quantizeUnindexedRows();
+            indexer.buildWork(0);
 
             searcher.search(buffer(query), 0, 2, EF);
             assertThat(searcher.isExact()).isFalse();
             assertThat(new long[] {searcher.idLow(0), searcher.idLow(1)}).containsExactly(POINTS, bestId);
-            store.remove(0, bestId);
+            TestStores.remove(store, 0, bestId);
             searcher.search(buffer(query), 0, 2, EF);
             assertThat(searcher.idLow(1)).isNotEqualTo(bestId);
         }
@@ -139,8 +139,8 @@ class InnerProductGraphTest {
     }
 
     private double recall(int dimension, IntFunction<float[]> rows, Supplier<float[]> queries) {
-        try (PointStore store = PointStore.open(config(directory, dimension, Metric.DOT));
-                GraphIndexer indexer = store.newIndexer(graphConfig(dimension))) {
+        try (PointStore store = TestStores.open(config(directory, dimension, Metric.DOT));
+                GraphIndexer indexer = store.newIndexer(0, graphConfig(dimension))) {
             fill(store, 0, POINTS, rows);
             GraphSearchTest.drain(indexer);
             return recall(store, new SearchParameters().ef(EF), queries);

@@ -42,7 +42,7 @@ class OutlierTest {
         assertFound("near", store, vectors, vector -> withNoise(vector, 0.05, random));
 
         for (int id = 0; id < POINTS; id += 3) {
-            store.points().remove(0, id);
+            TestStores.remove(store.points(), 0, id);
             vectors.remove(id);
         }
         store.drain();

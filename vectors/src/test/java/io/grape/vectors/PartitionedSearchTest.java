@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.SearchParameters;
+import io.grape.vectors.search.SearchParameters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -39,12 +39,12 @@ class PointStoreProperty {
     private static void run(PointStoreConfig config, int operations, long seed) {
         Random random = new Random(seed);
         Map<Long, float[]> model = new HashMap<>();
-        PointStore store = PointStore.open(config);
+        PointStore store = TestStores.open(config);
         try {
             for (int version = 1; version <= operations; version++) {
                 long id = random.nextInt(1 + operations / 2);
                 if (random.nextInt(4) == 0) {
-                    assertThat(store.remove(0, id)).isEqualTo(model.remove(id) != null);
+                    assertThat(TestStores.remove(store, 0, id)).isEqualTo(model.remove(id) != null);
                 } else {
                     float[] vector = TestVectors.random(
                             random, config.columns().getFirst().dimension());
@@ -52,10 +52,10 @@ class PointStoreProperty {
                     model.put(id, vector);
                 }
                 if (random.nextInt(100) == 0) {
-                    store.checkpoint(version);
+                    TestStores.checkpoint(store, version);
                     long hash = store.stateHash();
                     store.close();
-                    store = PointStore.open(config);
+                    store = TestStores.open(config);
                     assertThat(store.stateHash()).isEqualTo(hash);
                 }
             }

@@ -32,7 +32,7 @@ class PointStoreTest {
 
     @Test
     void searchOrdersByDistanceThenUnsignedId() {
-        try (PointStore store = PointStore.open(config(directory, 2, Metric.EUCLIDEAN));
+        try (PointStore store = TestStores.open(config(directory, 2, Metric.EUCLIDEAN));
                 TestSearcher searcher = new TestSearcher(store)) {
             put(store, -1, 1, 3, 0);
             put(store, 7, 1, 3, 0);
@@ -52,7 +52,7 @@ class PointStoreTest {
 
     @Test
     void upsertOverwritesAndDeleteRemovesPoint() {
-        try (PointStore store = PointStore.open(config(directory, 2, Metric.DOT));
+        try (PointStore store = TestStores.open(config(directory, 2, Metric.DOT));
                 TestSearcher searcher = new TestSearcher(store)) {
             put(store, 1, 10, 1, 1);
             put(store, 1, 11, 2, 2);
@@ -60,8 +60,8 @@ class PointStoreTest {
             assertThat(searcher.search(buffer(1, 1), 0, 5)).isEqualTo(1);
             assertThat(searcher.version(0)).isEqualTo(11);
             assertThat(searcher.score(0)).isEqualTo(4f);
-            assertThat(store.remove(0, 1)).isTrue();
-            assertThat(store.remove(0, 1)).isFalse();
+            assertThat(TestStores.remove(store, 0, 1)).isTrue();
+            assertThat(TestStores.remove(store, 0, 1)).isFalse();
             assertThat(searcher.search(buffer(1, 1), 0, 5)).isZero();
             assertThat(store.size()).isZero();
             assertThat(store.stateHash()).isZero();
@@ -75,10 +75,10 @@ class PointStoreTest {
         new Random(3).nextBytes(bytes);
         UnsafeBuffer payload = new UnsafeBuffer(bytes);
         UnsafeBuffer vector = buffer(0, 0.1f, -0f, 1e-40f, 3.5f);
-        try (PointStore store = PointStore.open(config(directory, 4, Metric.DOT));
+        try (PointStore store = TestStores.open(config(directory, 4, Metric.DOT));
                 PointReader reader = new PointReader(store.newView())) {
             for (int length : new int[] {0, 1, 7, 4096, bytes.length, bytes.length, 5}) {
-                store.upsert(9, length, 42, vector, Float.BYTES, payload, bytes.length - length, length);
+                TestStores.upsert(store, 9, length, 42, vector, Float.BYTES, payload, bytes.length - length, length);
                 assertThat(reader.get(9, length)).isTrue();
                 assertThat(reader.row().version()).isEqualTo(42);
                 assertThat(reader.row().dense(store.columns().getFirst())).containsExactly(0.1f, -0f, 1e-40f, 3.5f);
@@ -93,7 +93,7 @@ class PointStoreTest {
 
     @Test
     void invalidInputIsRejectedWithoutSideEffects() {
-        try (PointStore store = PointStore.open(config(directory, 2, Metric.COSINE));
+        try (PointStore store = TestStores.open(config(directory, 2, Metric.COSINE));
                 TestSearcher searcher = new TestSearcher(store)) {
             put(store, 1, 1, 1, 0);
             assertRejected(Reason.INVALID_VECTOR, () -> put(store, 2, 1, Float.NaN, 0));
@@ -156,22 +156,22 @@ class PointStoreTest {
     void reopenRestoresLastCheckpointExactly() {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
         long hashAtCheckpoint;
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             for (int i = 0; i < 200; i++) {
                 put(store, i, 1, i, 1, 2);
             }
-            store.remove(0, 3);
-            store.checkpoint(777);
+            TestStores.remove(store, 0, 3);
+            TestStores.checkpoint(store, 777);
             hashAtCheckpoint = store.stateHash();
             put(store, 4, 3, 9, 9, 9);
-            store.remove(0, 5);
+            TestStores.remove(store, 0, 5);
             put(store, 1000, 3, 1, 1, 1);
         }
         for (int round = 0; round < 2; round++) {
-            try (PointStore store = PointStore.open(config);
+            try (PointStore store = TestStores.open(config);
                     PointReader reader = new PointReader(store.newView());
                     TestSearcher searcher = new TestSearcher(store)) {
-                assertThat(store.checkpointPosition()).isEqualTo(777);
+                assertThat(TestStores.checkpointPosition(store)).isEqualTo(777);
                 assertThat(store.size()).isEqualTo(199);
                 assertThat(store.stateHash()).isEqualTo(hashAtCheckpoint);
                 assertThat(reader.get(0, 3)).isFalse();
@@ -182,11 +182,11 @@ class PointStoreTest {
                 assertThat(searcher.search(buffer(1, 1, 1), 0, 500)).isEqualTo(199);
                 put(store, 2000, 4, 1, 1, 1);
                 if (round == 1) {
-                    store.checkpoint(800);
+                    TestStores.checkpoint(store, 800);
                 }
             }
         }
-        try (PointStore store = PointStore.open(config);
+        try (PointStore store = TestStores.open(config);
                 PointReader reader = new PointReader(store.newView())) {
             assertThat(store.size()).isEqualTo(200);
             assertThat(reader.get(0, 2000)).isTrue();
@@ -196,12 +196,12 @@ class PointStoreTest {
     @Test
     void filesCreatedAfterCheckpointAreDeletedOnOpen() {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             for (int i = 0; i < 200; i++) {
-                store.upsert(0, i, 1, buffer(i, 1, 2), 0, new UnsafeBuffer(new byte[9]), 0, 9);
+                TestStores.upsert(store, 0, i, 1, buffer(i, 1, 2), 0, new UnsafeBuffer(new byte[9]), 0, 9);
             }
         }
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             assertThat(store.size()).isZero();
             assertThat(directory.resolve("segment-0-0")).doesNotExist();
             assertThat(directory.resolve("payload-0")).doesNotExist();
@@ -213,45 +213,47 @@ class PointStoreTest {
     @Test
     void corruptFileIsRejectedAndNamedInError() throws IOException {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
-        try (PointStore store = PointStore.open(config)) {
-            store.upsert(0, 1, 1, buffer(1, 1, 2), 0, new UnsafeBuffer(new byte[9]), 0, 9);
-            store.checkpoint(1);
+        try (PointStore store = TestStores.open(config)) {
+            TestStores.upsert(store, 0, 1, 1, buffer(1, 1, 2), 0, new UnsafeBuffer(new byte[9]), 0, 9);
+            TestStores.checkpoint(store, 1);
         }
         for (String name : new String[] {"segment-0-0", "rows-0", "payload-0", "manifest"}) {
             Path file = directory.resolve(name);
             byte[] intact = Files.readAllBytes(file);
             overwrite(file, 0, (byte) 'X');
-            assertThatThrownBy(() -> PointStore.open(config)).hasMessageContaining(name);
-            assertRejected(Reason.CORRUPT_FILE, () -> PointStore.open(config));
+            assertThatThrownBy(() -> TestStores.open(config)).hasMessageContaining(name);
+            assertRejected(Reason.CORRUPT_FILE, () -> TestStores.open(config));
             Files.write(file, intact);
             overwrite(file, 40, (byte) 0x55);
-            assertRejected(Reason.CORRUPT_FILE, () -> PointStore.open(config));
+            assertRejected(Reason.CORRUPT_FILE, () -> TestStores.open(config));
             Files.write(file, java.util.Arrays.copyOf(intact, intact.length - 3));
-            assertRejected(Reason.CORRUPT_FILE, () -> PointStore.open(config));
-            Files.delete(file);
-            assertRejected(Reason.CORRUPT_FILE, () -> PointStore.open(config));
+            assertRejected(Reason.CORRUPT_FILE, () -> TestStores.open(config));
+            if (!name.equals("manifest")) {
+                Files.delete(file);
+                assertRejected(Reason.CORRUPT_FILE, () -> TestStores.open(config));
+            }
             Files.write(file, intact);
         }
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             assertThat(store.size()).isEqualTo(1);
         }
     }
 
     @Test
     void mismatchedColumnIsRejected() {
-        try (PointStore store = PointStore.open(config(directory, 3, Metric.DOT))) {
+        try (PointStore store = TestStores.open(config(directory, 3, Metric.DOT))) {
             put(store, 1, 1, 1, 2, 3);
-            store.checkpoint(1);
+            TestStores.checkpoint(store, 1);
         }
-        assertRejected(Reason.SHAPE_MISMATCH, () -> PointStore.open(config(directory, 3, Metric.COSINE)));
-        assertRejected(Reason.SHAPE_MISMATCH, () -> PointStore.open(config(directory, 40, Metric.DOT)));
+        assertRejected(Reason.SHAPE_MISMATCH, () -> TestStores.open(config(directory, 3, Metric.COSINE)));
+        assertRejected(Reason.SHAPE_MISMATCH, () -> TestStores.open(config(directory, 40, Metric.DOT)));
     }
 
     @Test
     void directoryCannotBeOpenedTwice() {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
-        try (PointStore store = PointStore.open(config)) {
-            assertRejected(Reason.STORE_LOCKED, () -> PointStore.open(config));
+        try (PointStore store = TestStores.open(config)) {
+            assertRejected(Reason.STORE_LOCKED, () -> TestStores.open(config));
             assertThat(store.size()).isZero();
         }
     }
@@ -259,7 +261,7 @@ class PointStoreTest {
     @Test
     void writeOverBudgetIsRejectedAndStoreStaysUsable() {
         long budget = 200_000;
-        try (PointStore store = PointStore.open(config(directory, 256, Metric.DOT, budget));
+        try (PointStore store = TestStores.open(config(directory, 256, Metric.DOT, budget));
                 TestSearcher searcher = new TestSearcher(store)) {
             float[] vector = new float[256];
             int stored = 0;
@@ -277,7 +279,7 @@ class PointStoreTest {
             assertThat(store.size()).isEqualTo(stored);
             assertThat(store.fileBytes()).isLessThanOrEqualTo(budget);
             assertThat(searcher.search(buffer(vector), 0, 100)).isEqualTo(Math.min(100, stored));
-            assertThat(store.remove(0, 0)).isTrue();
+            assertThat(TestStores.remove(store, 0, 0)).isTrue();
         }
     }
 
@@ -293,7 +295,7 @@ class PointStoreTest {
                 64,
                 path -> freeBytes[0],
                 _ -> {});
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             freeBytes[0] = 100;
             assertRejected(Reason.DISK_FULL, () -> put(store, 1, 1, 1, 2, 3));
             assertThat(directory.resolve("segment-0-0")).doesNotExist();
@@ -305,7 +307,7 @@ class PointStoreTest {
 
     @Test
     void closedStoreThrowsInsteadOfAccessingUnmappedMemory() {
-        PointStore store = PointStore.open(config(directory, 3, Metric.DOT));
+        PointStore store = TestStores.open(config(directory, 3, Metric.DOT));
         put(store, 1, 1, 1, 2, 3);
         TestSearcher searcher = new TestSearcher(store);
         PointReader reader = new PointReader(store.newView());
@@ -321,8 +323,8 @@ class PointStoreTest {
 
     @Test
     void stateHashDependsOnContentsNotHistory() {
-        try (PointStore first = PointStore.open(config(directory.resolve("a"), 2, Metric.DOT));
-                PointStore second = PointStore.open(config(directory.resolve("b"), 2, Metric.DOT))) {
+        try (PointStore first = TestStores.open(config(directory.resolve("a"), 2, Metric.DOT));
+                PointStore second = TestStores.open(config(directory.resolve("b"), 2, Metric.DOT))) {
             put(first, 1, 1, 1, 1);
             put(first, 2, 2, 2, 2);
             put(second, 2, 1, 9, 9);
@@ -330,7 +332,7 @@ class PointStoreTest {
             put(second, 2, 2, 2, 2);
             put(second, 1, 1, 1, 1);
             assertThat(second.stateHash()).isNotEqualTo(first.stateHash());
-            second.remove(0, 3);
+            TestStores.remove(second, 0, 3);
             assertThat(second.stateHash()).isEqualTo(first.stateHash());
             put(second, 1, 2, 1, 1);
             assertThat(second.stateHash()).isNotEqualTo(first.stateHash());

@@ -42,14 +42,14 @@ final class RecoveryMeasurement {
     }
 
     private static void build(PointStoreConfig config, GraphConfig graph, int rows, int dimension, int overwrites) {
-        PointStore store = PointStore.open(config);
-        GraphIndexer indexer = store.newIndexer(graph);
+        PointStore store = TestStores.open(config);
+        GraphIndexer indexer = store.newIndexer(0, graph);
         Random random = new Random(1);
         for (int row = 0; row < rows; row++) {
             TestVectors.put(store, row, 1, clustered(random, dimension));
         }
         drain(indexer);
-        store.checkpoint(1);
+        TestStores.checkpoint(store, 1);
         for (int i = 0; i < overwrites; i++) {
             TestVectors.put(store, random.nextInt(rows), 2, clustered(random, dimension));
         }
@@ -60,9 +60,9 @@ final class RecoveryMeasurement {
 
     private static void open(PointStoreConfig config, GraphConfig graph, int dimension) {
         long startNs = System.nanoTime();
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             long storeOpenedNs = System.nanoTime();
-            try (GraphIndexer indexer = store.newIndexer(graph);
+            try (GraphIndexer indexer = store.newIndexer(0, graph);
                     TestSearcher searcher = new TestSearcher(store)) {
                 long graphOpenedNs = System.nanoTime();
                 System.out.printf(
@@ -75,7 +75,7 @@ final class RecoveryMeasurement {
                 drain(indexer);
                 System.out.printf("reindexed in %.1f ms%n", elapsedMs(reindexStartNs, System.nanoTime()));
                 search(searcher, dimension);
-                store.checkpoint(2);
+                TestStores.checkpoint(store, 2);
             }
         }
     }

@@ -29,17 +29,17 @@ class ResidencyTest {
     void reopenedGraphIsResidentAndVectorsAreMappedForRandomAccess() throws IOException {
         PointStoreConfig config =
                 PointStoreConfig.of(directory, List.of(Column.dense(0, DIMENSION, Metric.COSINE)), 1L << 32);
-        try (PointStore store = PointStore.open(config);
-                GraphIndexer indexer = store.newIndexer(GraphConfig.of(DIMENSION))) {
+        try (PointStore store = TestStores.open(config);
+                GraphIndexer indexer = store.newIndexer(0, GraphConfig.of(DIMENSION))) {
             Random random = new Random(1);
             for (int id = 0; id < 2_000; id++) {
                 TestVectors.put(store, id, 1, TestVectors.random(random, DIMENSION));
             }
             indexer.buildWork(INDEXED_ROWS);
-            store.checkpoint(1);
+            TestStores.checkpoint(store, 1);
         }
-        try (PointStore store = PointStore.open(config);
-                GraphIndexer _ = store.newIndexer(GraphConfig.of(DIMENSION))) {
+        try (PointStore store = TestStores.open(config);
+                GraphIndexer _ = store.newIndexer(0, GraphConfig.of(DIMENSION))) {
             assertThat(mappingFields("graph-", "Rss: *(\\d+)")
                             .mapToInt(Integer::parseInt)
                             .sum())

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ class RowSummaryTest {
         PointStoreConfig config = PointStoreConfig.of(directory, List.of(DENSE, KEPT, DROPPED), 1L << 30);
         Random random = new Random(1);
         for (int round = 0; round < 3; round++) {
-            try (PointStore store = PointStore.open(config)) {
+            try (PointStore store = TestStores.open(config)) {
                 if (round == 1) {
                     store.setColumns(List.of(DENSE, KEPT));
                 }
@@ -45,7 +45,7 @@ class RowSummaryTest {
                                 .putSparse(DROPPED, new int[1], values));
                     }
                 }
-                store.checkpoint(round);
+                TestStores.checkpoint(store, round);
                 assertSummaries(store);
             }
         }
@@ -55,14 +55,14 @@ class RowSummaryTest {
     void scrubFindsAValidPayloadOfAnotherHistory(@TempDir Path directory) throws IOException {
         for (String history : List.of("a", "b")) {
             try (PointStore store =
-                    PointStore.open(PointStoreConfig.of(directory.resolve(history), List.of(), 1L << 30))) {
+                    TestStores.open(PointStoreConfig.of(directory.resolve(history), List.of(), 1L << 30))) {
                 store.put(new Row().reset(0, 1, 1).putPayload(history.getBytes(StandardCharsets.UTF_8)));
-                store.checkpoint(1);
+                TestStores.checkpoint(store, 1);
             }
         }
         Files.write(directory.resolve("a/payload-0"), Files.readAllBytes(directory.resolve("b/payload-0")));
 
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory.resolve("a"), List.of(), 1L << 30))) {
+        try (PointStore store = TestStores.open(PointStoreConfig.of(directory.resolve("a"), List.of(), 1L << 30))) {
             assertThatThrownBy(() -> store.scrub(Long.MAX_VALUE)).hasMessageContaining("payload-0");
         }
     }

@@ -40,7 +40,7 @@ final class ScanMeasurement {
     private static void measure(Path directory, Column column, int rows) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long start = System.nanoTime();
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, List.of(column), 4L << 30));
+        try (PointStore store = TestStores.open(PointStoreConfig.of(directory, List.of(column), 4L << 30));
                 TestSearcher searcher = new TestSearcher(store)) {
             double openMs = (System.nanoTime() - start) / 1e6;
             Random random = new Random(1);
@@ -51,7 +51,7 @@ final class ScanMeasurement {
                 fill(vector, column.dimension(), random);
                 long allocatedBefore = threads.getCurrentThreadAllocatedBytes();
                 long operationStartNs = System.nanoTime();
-                store.upsert(0, i, i, vector, 0, vector, 0, 16);
+                TestStores.upsert(store, 0, i, i, vector, 0, vector, 0, 16);
                 putNs[i] = System.nanoTime() - operationStartNs;
                 if (i >= rows / 2) {
                     allocated += threads.getCurrentThreadAllocatedBytes() - allocatedBefore;

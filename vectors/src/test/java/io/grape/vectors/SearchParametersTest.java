@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.query.RowFilter;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.SearchPlanner;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.RowFilter;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.SearchPlanner;
+import io.grape.vectors.search.StoreView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +80,7 @@ class SearchParametersTest {
     @Test
     void scoreLimitDoesNotTriggerExactFallback() {
         try (PointStore store = populatedStore(Metric.EUCLIDEAN);
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(DIMENSION));
                 TestSearcher searcher = new TestSearcher(store)) {
             GraphSearchTest.drain(indexer);
             float[] vector = vector(5);
@@ -96,7 +96,7 @@ class SearchParametersTest {
     @CsvSource({"false", "true"})
     void deniedIdsAreExcluded(boolean exact) {
         try (PointStore store = populatedStore(Metric.EUCLIDEAN);
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(DIMENSION));
                 TestSearcher searcher = new TestSearcher(store)) {
             indexer.buildWork(POINTS - 100);
             float[] query = TestVectors.random(new Random(78), DIMENSION);
@@ -117,15 +117,15 @@ class SearchParametersTest {
 
     @Test
     void deletedNeighborhoodDoesNotHideResults() {
-        try (PointStore store = PointStore.open(config(directory, 2, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(2));
+        try (PointStore store = TestStores.open(config(directory, 2, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(2));
                 TestSearcher searcher = new TestSearcher(store)) {
             for (int id = 0; id < 300; id++) {
                 put(store, id, 1, id, 0);
             }
             GraphSearchTest.drain(indexer);
             for (int id = 0; id < 250; id++) {
-                store.remove(0, id);
+                TestStores.remove(store, 0, id);
             }
             searchParams.reset().ef(K);
             assertThat(ids(searcher, searcher.search(buffer(0, 0), 0, K, searchParams)))
@@ -138,7 +138,7 @@ class SearchParametersTest {
     @Tag("extended")
     void rowFilterWorksAtAnySelectivity(int stride) {
         try (PointStore store = populatedStore(Metric.EUCLIDEAN);
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(DIMENSION));
                 TestSearcher searcher = new TestSearcher(store)) {
             GraphSearchTest.drain(indexer);
             RoaringBitmap rows = new RoaringBitmap();
@@ -216,7 +216,7 @@ class SearchParametersTest {
     }
 
     private PointStore populatedStore(Metric metric) {
-        PointStore store = PointStore.open(config(directory, DIMENSION, metric));
+        PointStore store = TestStores.open(config(directory, DIMENSION, metric));
         for (int id = 0; id < POINTS; id++) {
             put(store, id, 1, vector(id));
         }

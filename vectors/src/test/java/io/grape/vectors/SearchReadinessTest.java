@@ -8,7 +8,6 @@ import static io.grape.vectors.VectorCollectionTest.indexConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.collection.IndexBuilder;
-import io.grape.vectors.collection.IndexingPolicy;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Metric;
 import java.nio.file.Path;
@@ -22,7 +21,7 @@ class SearchReadinessTest {
 
     @Test
     void readyWhenBacklogIsSmall() {
-        IndexBuilder builder = new IndexBuilder(IndexingPolicy.IMMEDIATE);
+        IndexBuilder builder = new IndexBuilder(TestStores.IMMEDIATE);
         assertThat(builder.isReadyForSearches())
                 .as("before the first duty cycle")
                 .isFalse();
@@ -46,7 +45,7 @@ class SearchReadinessTest {
     /** A busy node may never clear its backlog. It must still become ready, or other nodes would serve all searches. */
     @Test
     void readyOnceLargeBacklogIsQuantized() {
-        IndexBuilder builder = new IndexBuilder(IndexingPolicy.IMMEDIATE);
+        IndexBuilder builder = new IndexBuilder(TestStores.IMMEDIATE);
         try (VectorCollection collection = open(100, 100_000)) {
             builder.add(collection);
             fill(collection, 0, 8_000);
@@ -64,7 +63,7 @@ class SearchReadinessTest {
 
     @Test
     void notReadyUntilGraphSearchIsWarmedUp() {
-        IndexBuilder builder = new IndexBuilder(IndexingPolicy.IMMEDIATE);
+        IndexBuilder builder = new IndexBuilder(TestStores.IMMEDIATE);
         builder.expectSearches();
         try (VectorCollection collection = open(100, 100_000)) {
             builder.add(collection);
@@ -81,9 +80,9 @@ class SearchReadinessTest {
         try (VectorCollection collection = open(100, 100_000)) {
             fill(collection, 0, 2_000);
             drain(collection);
-            collection.points().checkpoint(1);
+            TestStores.checkpoint(collection.points(), 1);
         }
-        IndexBuilder builder = new IndexBuilder(IndexingPolicy.IMMEDIATE);
+        IndexBuilder builder = new IndexBuilder(TestStores.IMMEDIATE);
         try (VectorCollection collection = open(100, 100_000)) {
             builder.add(collection);
             runCycles(builder, 200);
@@ -103,7 +102,7 @@ class SearchReadinessTest {
 
     private VectorCollection open(int minRows, int maxUnindexedRows) {
         return VectorCollection.of(
-                PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN)),
+                TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN)),
                 indexConfig(DIMENSION, minRows, maxUnindexedRows));
     }
 }

@@ -60,7 +60,7 @@ class ShardRowIndexTest {
 
     @Test
     void reportsStoreThatWasClosedBeforeIndexing() {
-        PointStore store = PointStore.open(config(directory, 2, Metric.EUCLIDEAN));
+        PointStore store = TestStores.open(config(directory, 2, Metric.EUCLIDEAN));
         store.close();
 
         assertThatThrownBy(() -> new ShardRowIndex(store, LISTS, ShardRowIndexTest::listFor))
@@ -73,7 +73,7 @@ class ShardRowIndexTest {
         for (int seed = 0; seed < 60; seed++) {
             Random random = new Random(seed);
             TreeMap<Long, Long> expected = new TreeMap<>();
-            try (PointStore store = PointStore.open(config(directory.resolve("s" + seed), 2, Metric.EUCLIDEAN));
+            try (PointStore store = TestStores.open(config(directory.resolve("s" + seed), 2, Metric.EUCLIDEAN));
                     PointReader reader = new PointReader(store.newView())) {
                 ShardRowIndex rowIndex = new ShardRowIndex(store, LISTS, ShardRowIndexTest::listFor);
                 for (int round = 0; round < 8; round++) {
@@ -97,7 +97,7 @@ class ShardRowIndexTest {
         long id = random.nextInt(100);
         long version = expected.size() + random.nextInt(1000);
         if (random.nextInt(4) == 0) {
-            store.remove(0, id);
+            TestStores.remove(store, 0, id);
             expected.remove(id);
         } else {
             put(store, id, version, version, 1);
@@ -111,7 +111,7 @@ class ShardRowIndexTest {
         int rows = 70_000; // spans several chunks
         PointStoreConfig config =
                 PointStoreConfig.of(directory.resolve("many"), List.of(Column.dense(0, 1, Metric.EUCLIDEAN)), 1L << 28);
-        try (PointStore store = PointStore.open(config);
+        try (PointStore store = TestStores.open(config);
                 PointReader reader = new PointReader(store.newView())) {
             for (long id = 0; id < rows; id++) {
                 put(store, id, id, id);

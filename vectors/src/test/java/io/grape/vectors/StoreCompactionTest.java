@@ -9,7 +9,7 @@ import io.grape.platform.AddressSpace;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.StoreManifest;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
@@ -45,11 +45,12 @@ class StoreCompactionTest {
     private void write(PointStore store, Random random) {
         long id = random.nextInt(IDS);
         if (random.nextInt(4) == 0) {
-            store.remove(0, id);
+            TestStores.remove(store, 0, id);
             expected.remove(id);
         } else {
             byte[] payload = payload(++version);
-            store.upsert(0, id, version, buffer(vector(version)), 0, new UnsafeBuffer(payload), 0, payload.length);
+            TestStores.upsert(
+                    store, 0, id, version, buffer(vector(version)), 0, new UnsafeBuffer(payload), 0, payload.length);
             expected.put(id, version);
         }
     }
@@ -69,7 +70,7 @@ class StoreCompactionTest {
             Random random = new Random(seed);
             expected.clear();
             try (PointStore source =
-                            PointStore.open(config(directory.resolve("from" + seed), DIMENSION, Metric.EUCLIDEAN));
+                            TestStores.open(config(directory.resolve("from" + seed), DIMENSION, Metric.EUCLIDEAN));
                     PointStore target = compactWithInterleavedWrites(source, "into" + seed, random)) {
                 assertThat(target.stateHash()).isEqualTo(source.stateHash());
                 assertContents(target, expected);
@@ -78,10 +79,10 @@ class StoreCompactionTest {
                     write(target, random);
                 }
                 assertContents(target, expected);
-                target.checkpoint(7);
+                TestStores.checkpoint(target, 7);
             }
             try (PointStore reopened =
-                    PointStore.open(config(directory.resolve("into" + seed), DIMENSION, Metric.EUCLIDEAN))) {
+                    TestStores.open(config(directory.resolve("into" + seed), DIMENSION, Metric.EUCLIDEAN))) {
                 assertContents(reopened, expected);
             }
         }
@@ -136,7 +137,7 @@ class StoreCompactionTest {
 
     @Test
     void fullTargetFailsCompactionButNotWrites() {
-        try (PointStore source = PointStore.open(config(directory.resolve("from"), DIMENSION, Metric.EUCLIDEAN))) {
+        try (PointStore source = TestStores.open(config(directory.resolve("from"), DIMENSION, Metric.EUCLIDEAN))) {
             TestVectors.put(source, 1, 1, 1, 2, 3);
             PointStoreConfig full = config(directory.resolve("into"), DIMENSION, Metric.EUCLIDEAN, 1);
             StoreManifest empty = StoreCompaction.targetManifest(source);
@@ -152,7 +153,7 @@ class StoreCompactionTest {
 
     @Test
     void corruptRowFailsVerification() {
-        try (PointStore source = PointStore.open(config(directory.resolve("from"), DIMENSION, Metric.EUCLIDEAN));
+        try (PointStore source = TestStores.open(config(directory.resolve("from"), DIMENSION, Metric.EUCLIDEAN));
                 PointStore target = openTarget(source, "into")) {
             StoreCompaction compaction = new StoreCompaction(source, target, false);
             TestVectors.put(source, 1, 1, 1, 2, 3);
@@ -169,7 +170,7 @@ class StoreCompactionTest {
 
     @Test
     void compactionRequiresTwoThirdsDeletedAndMinimumRowCount() {
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN))) {
+        try (PointStore store = TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN))) {
             for (int i = 0; i < 30; i++) {
                 TestVectors.put(store, i % 10, i, i, 2, 3);
             }
@@ -182,7 +183,7 @@ class StoreCompactionTest {
 
     @Test
     void nonEmptyTargetIsRejected() {
-        try (PointStore source = PointStore.open(config(directory.resolve("from"), DIMENSION, Metric.EUCLIDEAN));
+        try (PointStore source = TestStores.open(config(directory.resolve("from"), DIMENSION, Metric.EUCLIDEAN));
                 PointStore target = openTarget(source, "into")) {
             TestVectors.put(target, 1, 1, 1, 2, 3);
             assertThatThrownBy(() -> new StoreCompaction(source, target, false))

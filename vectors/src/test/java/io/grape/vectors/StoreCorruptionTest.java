@@ -8,9 +8,9 @@ import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.query.Hits;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.Hits;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.DenseVectors;
 import io.grape.vectors.segment.ImageVerifier;
 import io.grape.vectors.segment.MismatchHandler;
@@ -43,7 +43,7 @@ class StoreCorruptionTest {
     @Test
     @Tag("extended")
     void bitFlipInAnyWordIsDetectedOrHarmless() throws IOException {
-        try (PointStore store = PointStore.open(TestRows.config(directory, COLUMNS))) {
+        try (PointStore store = TestStores.open(TestRows.config(directory, COLUMNS))) {
             populate(store);
             StoreImage image = new StoreImage(directory, store.captureManifest(1));
             List<Object> intact = readAll(store);
@@ -109,7 +109,7 @@ class StoreCorruptionTest {
 
     @Test
     void verifyingPartOfFileCoversValuesThatOverlapIt() throws IOException {
-        try (PointStore store = PointStore.open(TestRows.config(directory, List.of()))) {
+        try (PointStore store = TestStores.open(TestRows.config(directory, List.of()))) {
             store.put(new Row().putPayload(new byte[1_000]));
             store.setPayload(new Row().putPayload(new byte[1_000]));
             StoreImage image = new StoreImage(directory, store.captureManifest(1));
@@ -125,19 +125,19 @@ class StoreCorruptionTest {
     @Test
     void damagedDeletionFailsOpenInsteadOfRevivingPoint() throws IOException {
         PointStoreConfig config = TestRows.config(directory, COLUMNS);
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             populate(store);
-            store.checkpoint(1);
+            TestStores.checkpoint(store, 1);
         }
         Path path = directory.resolve("rows-0");
         xor(path, 64 + 64 * config.sizes().segmentRows() + Long.BYTES, 2);
-        assertThat(fails(path, () -> PointStore.open(config).close())).isTrue();
+        assertThat(fails(path, () -> TestStores.open(config).close())).isTrue();
     }
 
     @Test
     void indexerAndScanReportVectorsThatAreNoLongerFinite() {
-        try (PointStore store = PointStore.open(TestVectors.config(directory, 8, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(8));
+        try (PointStore store = TestStores.open(TestVectors.config(directory, 8, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(8));
                 TestSearcher searcher = new TestSearcher(store)) {
             for (int id = 0; id < 400; id++) {
                 TestVectors.put(store, id, 1, TestVectors.random(random, 8));

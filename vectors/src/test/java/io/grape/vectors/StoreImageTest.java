@@ -37,21 +37,28 @@ class StoreImageTest {
         UnsafeBuffer payload = new UnsafeBuffer(new byte[40]);
         for (int i = from; i < to; i++) {
             payload.setMemory(0, 40, (byte) i);
-            store.upsert(0, i, i + 1, buffer(i, from, to), 0, payload, 0, i % 40);
+            TestStores.upsert(store, 0, i, i + 1, buffer(i, from, to), 0, payload, 0, i % 40);
         }
+    }
+
+    private static long stateHash(StoreManifest manifest) {
+        return manifest.pointHash()
+                + manifest.columns().stream()
+                        .mapToLong(StoreManifest.ColumnState::hash)
+                        .sum();
     }
 
     @Test
     void imageIsUnaffectedByLaterWrites() throws IOException {
         PointStoreConfig config = config(directory.resolve("a"), 3, Metric.DOT);
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             fill(store, 0, 150);
-            store.remove(0, 3);
+            TestStores.remove(store, 0, 3);
             StoreManifest manifest = store.captureManifest(777);
             StoreImage image = new StoreImage(config.directory(), manifest);
             byte[][] originalFiles = read(image);
             fill(store, 100, 260);
-            store.remove(0, 5);
+            TestStores.remove(store, 0, 5);
             assertThat(read(image)).isDeepEqualTo(originalFiles);
 
             // The copied files form a complete store.
@@ -61,9 +68,8 @@ class StoreImageTest {
             }
             try (PointStore opened = PointStore.open(config(copy, 3, Metric.DOT), manifest, Runnable::run);
                     PointReader reader = new PointReader(opened.newView())) {
-                assertThat(opened.stateHash()).isEqualTo(manifest.stateHash());
+                assertThat(opened.stateHash()).isEqualTo(stateHash(manifest));
                 assertThat(opened.size()).isEqualTo(149);
-                assertThat(opened.checkpointPosition()).isEqualTo(777);
                 assertThat(reader.get(0, 3)).isFalse();
                 assertThat(reader.get(0, 5)).isTrue();
                 assertThat(reader.get(0, 149)).isTrue();
@@ -83,11 +89,11 @@ class StoreImageTest {
                 1024,
                 _ -> Long.MAX_VALUE,
                 _ -> {});
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             fill(store, 0, 150);
             StoreImage before = new StoreImage(directory, store.captureManifest(1));
             for (int id = 0; id < 150; id++) {
-                store.remove(0, id);
+                TestStores.remove(store, 0, id);
             }
             byte[][] after = read(new StoreImage(directory, store.captureManifest(2)));
 
@@ -110,8 +116,8 @@ class StoreImageTest {
     void replicasWithSameOperationsHaveIdenticalImages() {
         PointStoreConfig configA = config(directory.resolve("a"), 3, Metric.DOT);
         PointStoreConfig configB = config(directory.resolve("b"), 3, Metric.DOT);
-        try (PointStore storeA = PointStore.open(configA);
-                PointStore storeB = PointStore.open(configB)) {
+        try (PointStore storeA = TestStores.open(configA);
+                PointStore storeB = TestStores.open(configB)) {
             fill(storeA, 0, 130);
             fill(storeB, 0, 130);
             StoreManifest manifest = storeA.captureManifest(1);
@@ -125,7 +131,7 @@ class StoreImageTest {
     @Test
     void unreadableBlockIsReportedAsCorruptionWithoutCrashing() throws IOException {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             fill(store, 0, 150);
             StoreImage image = new StoreImage(config.directory(), store.captureManifest(1));
             Path file = directory.resolve(image.fileName(1));
@@ -150,11 +156,11 @@ class StoreImageTest {
         StoreManifest first;
         StoreManifest second;
         long finalHash;
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             fill(store, 0, 70);
             first = store.captureManifest(1);
             fill(store, 40, 140);
-            store.remove(0, 1);
+            TestStores.remove(store, 0, 1);
             second = store.captureManifest(2);
             fill(store, 0, 200);
             finalHash = store.stateHash();
@@ -162,12 +168,12 @@ class StoreImageTest {
         for (StoreManifest manifest : new StoreManifest[] {second, first}) {
             try (PointStore store = PointStore.open(config, manifest, Runnable::run);
                     TestSearcher searcher = new TestSearcher(store)) {
-                assertThat(store.stateHash()).isEqualTo(manifest.stateHash());
+                assertThat(store.stateHash()).isEqualTo(stateHash(manifest));
                 assertThat(searcher.search(buffer(1, 1, 1), 0, 500)).isEqualTo((int) manifest.liveCount());
                 if (manifest == first) {
                     fill(store, 40, 140);
-                    store.remove(0, 1);
-                    assertThat(store.stateHash()).isEqualTo(second.stateHash());
+                    TestStores.remove(store, 0, 1);
+                    assertThat(store.stateHash()).isEqualTo(stateHash(second));
                 }
                 fill(store, 0, 200);
                 assertThat(store.stateHash()).isEqualTo(finalHash);
@@ -178,12 +184,12 @@ class StoreImageTest {
     @Test
     void rangesReportedUnchangedAreIdentical() {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             fill(store, 0, 700);
             StoreManifest before = store.captureManifest(1);
             byte[][] originalFiles = read(new StoreImage(config.directory(), before));
             fill(store, 650, 900);
-            store.remove(0, 5);
+            TestStores.remove(store, 0, 5);
             StoreImage image = new StoreImage(config.directory(), store.captureManifest(2));
             byte[][] currentFiles = read(image);
             int unchangedWords = 0;
@@ -217,7 +223,7 @@ class StoreImageTest {
     @Test
     void writebackCoversOnlyDataAddedSincePreviousImage() {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             fill(store, 0, 500);
             StoreManifest first = store.captureManifest(1);
             fill(store, 0, 10);
@@ -241,7 +247,7 @@ class StoreImageTest {
         List<Column> params = List.of(Column.dense(0, 256, Metric.DOT));
         UnsafeBuffer vector = new UnsafeBuffer(new byte[params.getFirst().vectorBytes()]);
         // A segment holds 16 MiB of vectors, of which 2 MiB are written.
-        try (PointStore store = PointStore.open(new PointStoreConfig(
+        try (PointStore store = TestStores.open(new PointStoreConfig(
                 directory,
                 params,
                 new StoreManifest.Sizes(1 << 15, 4 << 20, Integer.MAX_VALUE),
@@ -250,7 +256,7 @@ class StoreImageTest {
                 _ -> Long.MAX_VALUE,
                 _ -> {}))) {
             for (int i = 0; i < 2_048; i++) {
-                store.upsert(0, i, 1, vector, 0, vector, 0, 0);
+                TestStores.upsert(store, 0, i, 1, vector, 0, vector, 0, 0);
             }
             List<Integer> chunks = new ArrayList<>();
 
@@ -265,10 +271,10 @@ class StoreImageTest {
     void lookupsWorkBeforeAndAfterIdMapIsLoaded() {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
         StoreManifest image;
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             fill(store, 0, 100);
             put(store, 7, 1000, 9, 9, 9);
-            store.remove(0, 8);
+            TestStores.remove(store, 0, 8);
             image = store.captureManifest(1);
         }
         try (PointStore store = PointStore.open(config, image, idMap -> {});
@@ -279,7 +285,7 @@ class StoreImageTest {
                 assertThat(reader.get(0, 8)).isFalse();
                 assertThat(reader.get(0, 5_000)).isFalse();
                 // A write blocks until the id map is loaded. Later lookups use the map.
-                assertThat(store.remove(0, 5_000)).isFalse();
+                assertThat(TestStores.remove(store, 0, 5_000)).isFalse();
                 assertThat(store.idMapIfReady()).isNotNull();
             }
         }

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.Hits;
-import io.grape.vectors.query.RowCursor;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.Hits;
+import io.grape.vectors.search.RowCursor;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.StoreView;
+import io.grape.vectors.search.WorkMeter;
 import io.grape.vectors.segment.StoreManifest;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ class StoreModelTest {
     @ValueSource(ints = {1, 2, 3})
     void storeMatchesModel(int seed) {
         random = new Random(seed);
-        store = PointStore.open(TestRows.config(directory.resolve("initial"), columns));
+        store = TestStores.open(TestRows.config(directory.resolve("initial"), columns));
         for (int step = 0; step < 60; step++) {
             switch (random.nextInt(10)) {
                 case 0 -> crash();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.ManifestInference;
 import io.grape.vectors.segment.StoreManifest;
 import io.grape.vectors.segment.StoreSalvage;
@@ -47,7 +47,7 @@ class StoreSalvageTest {
                 64,
                 _ -> Long.MAX_VALUE,
                 _ -> {});
-        try (PointStore store = PointStore.open(config)) {
+        try (PointStore store = TestStores.open(config)) {
             for (int id = 0; id < 20; id++) {
                 store.put(point(id, 1));
             }

@@ -1,10 +1,10 @@
 package io.grape.vectors;
 
 import io.grape.vectors.model.Column;
-import io.grape.vectors.query.Hits;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.SearchStrategy;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.Hits;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.SearchStrategy;
+import io.grape.vectors.search.StoreView;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 

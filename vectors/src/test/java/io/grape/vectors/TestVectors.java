@@ -50,7 +50,7 @@ final class TestVectors {
     }
 
     static void put(PointStore store, long id, long version, float... vector) {
-        store.upsert(0, id, version, buffer(vector), 0, NO_PAYLOAD, 0, 0);
+        TestStores.upsert(store, 0, id, version, buffer(vector), 0, NO_PAYLOAD, 0, 0);
     }
 
     /** Like {@link #put}, but replaces the point's row even if the vector is unchanged. */

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.query.RowFilter;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.SearchStrategy;
+import io.grape.vectors.search.RowFilter;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.SearchStrategy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -81,17 +81,17 @@ class TiedSearchTest {
         int dimension = 128;
         float[] few = TestVectors.random(random, dimension);
         float[] many = TestVectors.random(random, dimension);
-        try (PointStore store = PointStore.open(
+        try (PointStore store = TestStores.open(
                         PointStoreConfig.of(directory, List.of(Column.dense(0, dimension, Metric.COSINE)), 1L << 30));
-                GraphIndexer indexer = store.newIndexer(new GraphConfig(dimension, 4_096, 48, 256, 1));
+                GraphIndexer indexer = store.newIndexer(0, new GraphConfig(dimension, 4_096, 48, 256, 1));
                 TestSearcher searcher = new TestSearcher(store)) {
             for (int row = 0; row < ROWS; row++) {
                 float[] vector = row % 500 == 0 ? few : row % 100 == 1 ? many : TestVectors.random(random, dimension);
-                store.upsert(0, row, 1, buffer(vector), 0, TestVectors.NO_PAYLOAD, 0, 0);
+                TestStores.upsert(store, 0, row, 1, buffer(vector), 0, TestVectors.NO_PAYLOAD, 0, 0);
             }
             GraphSearchTest.drain(indexer);
             for (int row = 2; removesRows && row < ROWS; row += 5) {
-                store.remove(0, row);
+                TestStores.remove(store, 0, row);
             }
             GraphSearchTest.drain(indexer);
 
@@ -126,9 +126,9 @@ class TiedSearchTest {
     void scaledCopiesAreRankedExactly() {
         int dimension = 16;
         float[] direction = TestVectors.random(random, dimension);
-        try (PointStore store = PointStore.open(
+        try (PointStore store = TestStores.open(
                         PointStoreConfig.of(directory, List.of(Column.dense(0, dimension, Metric.COSINE)), 1L << 30));
-                GraphIndexer indexer = store.newIndexer(new GraphConfig(dimension, 4_096, 48, 256, 1));
+                GraphIndexer indexer = store.newIndexer(0, new GraphConfig(dimension, 4_096, 48, 256, 1));
                 TestSearcher searcher = new TestSearcher(store)) {
             for (int row = 0; row < ROWS / 4; row++) {
                 float scale = random.nextFloat(1, 100);
@@ -136,7 +136,7 @@ class TiedSearchTest {
                 for (int i = 0; i < dimension; i++) {
                     scaled[i] = scale * direction[i];
                 }
-                store.upsert(0, row, 1, buffer(scaled), 0, TestVectors.NO_PAYLOAD, 0, 0);
+                TestStores.upsert(store, 0, row, 1, buffer(scaled), 0, TestVectors.NO_PAYLOAD, 0, 0);
             }
             GraphSearchTest.drain(indexer);
             searcher.search(buffer(direction), 0, PAGE, new SearchParameters().exact(true));
@@ -152,13 +152,13 @@ class TiedSearchTest {
     @Test
     void nearDuplicatesWhoseCosinesRoundToOneValueAreNotScanned() {
         int dimension = 4;
-        try (PointStore store = PointStore.open(
+        try (PointStore store = TestStores.open(
                         PointStoreConfig.of(directory, List.of(Column.dense(0, dimension, Metric.COSINE)), 1L << 30));
-                GraphIndexer indexer = store.newIndexer(new GraphConfig(dimension, 4_096, 48, 256, 1));
+                GraphIndexer indexer = store.newIndexer(0, new GraphConfig(dimension, 4_096, 48, 256, 1));
                 TestSearcher searcher = new TestSearcher(store)) {
             for (int row = 0; row < ROWS; row++) {
                 float[] vector = {1, random.nextFloat(1e-4f), random.nextFloat(1e-4f), random.nextFloat(1e-4f)};
-                store.upsert(0, row, 1, buffer(vector), 0, TestVectors.NO_PAYLOAD, 0, 0);
+                TestStores.upsert(store, 0, row, 1, buffer(vector), 0, TestVectors.NO_PAYLOAD, 0, 0);
             }
             GraphSearchTest.drain(indexer);
 
@@ -173,12 +173,21 @@ class TiedSearchTest {
     @Test
     void filteredSearchWithoutTiesDoesNotLookForThem() {
         int dimension = 8;
-        try (PointStore store = PointStore.open(PointStoreConfig.of(
+        try (PointStore store = TestStores.open(PointStoreConfig.of(
                         directory, List.of(Column.dense(0, dimension, Metric.EUCLIDEAN)), 1L << 30));
-                GraphIndexer indexer = store.newIndexer(new GraphConfig(dimension, 4_096, 48, 256, 1));
+                GraphIndexer indexer = store.newIndexer(0, new GraphConfig(dimension, 4_096, 48, 256, 1));
                 TestSearcher searcher = new TestSearcher(store)) {
             for (int row = 0; row < ROWS; row++) {
-                store.upsert(0, row, 1, buffer(TestVectors.random(random, dimension)), 0, TestVectors.NO_PAYLOAD, 0, 0);
+                TestStores.upsert(
+                        store,
+                        0,
+                        row,
+                        1,
+                        buffer(TestVectors.random(random, dimension)),
+                        0,
+                        TestVectors.NO_PAYLOAD,
+                        0,
+                        0);
             }
             GraphSearchTest.drain(indexer);
             RowFilter matches = RowFilter.of(RoaringBitmap.bitmapOf(
@@ -198,23 +207,24 @@ class TiedSearchTest {
     private void checkPages(Metric metric, List<float[]> vectors, List<float[]> queries) {
         int dimension = vectors.getFirst().length;
         long[] ids = random.longs(vectors.size()).toArray();
-        try (PointStore store = PointStore.open(
+        try (PointStore store = TestStores.open(
                         PointStoreConfig.of(directory, List.of(Column.dense(0, dimension, metric)), 1L << 30));
-                GraphIndexer indexer = store.newIndexer(new GraphConfig(dimension, 4_096, 48, 256, 1));
+                GraphIndexer indexer = store.newIndexer(0, new GraphConfig(dimension, 4_096, 48, 256, 1));
                 TestSearcher searcher = new TestSearcher(store)) {
             for (int row = 0; row < ids.length; row++) {
-                store.upsert(ids[row] % 2, ids[row], 1, buffer(vectors.get(row)), 0, TestVectors.NO_PAYLOAD, 0, 0);
+                TestStores.upsert(
+                        store, ids[row] % 2, ids[row], 1, buffer(vectors.get(row)), 0, TestVectors.NO_PAYLOAD, 0, 0);
             }
             while (indexer.indexedRows() < ids.length / 2) {
                 assertThat(indexer.buildWork(100)).isPositive();
             }
             indexer.expectSearches();
-            IntStream.range(0, 40).forEach(_ -> indexer.quantizeUnindexedRows());
+            IntStream.range(0, 40).forEach(_ -> indexer.buildWork(0));
             checkFilters("backlog", searcher, queries, ids.length);
             GraphSearchTest.drain(indexer);
             checkFilters("indexed", searcher, queries, ids.length);
             for (int row = 0; row < ids.length; row += 3) {
-                store.remove(ids[row] % 2, ids[row]);
+                TestStores.remove(store, ids[row] % 2, ids[row]);
             }
             checkFilters("deleted", searcher, queries, ids.length);
             GraphSearchTest.drain(indexer);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.platform.AddressSpace;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.IndexConfig;
-import io.grape.vectors.collection.IndexingPolicy;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.DamagedPointException;
@@ -47,7 +46,7 @@ class ToleratedDamageTest {
         Path source = directory.resolve("source");
         StoreImage image;
         long[] digests;
-        try (PointStore store = PointStore.open(TestRows.config(source, COLUMNS));
+        try (PointStore store = TestStores.open(TestRows.config(source, COLUMNS));
                 PointReader reader = new PointReader(store.newView())) {
             for (int version = 0; version <= IDS; version++) {
                 store.put(TestRows.random(random, version % IDS, version, COLUMNS));
@@ -85,7 +84,7 @@ class ToleratedDamageTest {
             store.scrub(Long.MAX_VALUE);
             damaged = store.damagedPoints(IDS);
             assertThat(damaged).hasSizeLessThan(2);
-            damaged.forEach(point -> store.remove(point.idHigh(), point.idLow()));
+            damaged.forEach(point -> TestStores.remove(store, point.idHigh(), point.idLow()));
             assertThat(store.damagedPoints(IDS)).isEmpty();
             cleared = store.captureManifest(2);
         }
@@ -119,7 +118,7 @@ class ToleratedDamageTest {
     @EnumSource(Metric.class)
     void graphStaysUsableAroundReplacedNodesThatAreNotFinite(Metric metric) {
         try (PointStore store = denseStore(metric);
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(8));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(8));
                 TestSearcher searcher = new TestSearcher(store)) {
             load(store, 0, 400);
             GraphSearchTest.drain(indexer);
@@ -136,12 +135,13 @@ class ToleratedDamageTest {
 
     @Test
     void writesDoNotWaitForIndexingThatDamageHasEnded() {
-        try (VectorCollection collection = VectorCollection.of(denseStore(Metric.EUCLIDEAN), IndexConfig.defaults())) {
+        try (VectorCollection collection =
+                VectorCollection.of(denseStore(Metric.EUCLIDEAN), TestStores.DEFAULT_INDEX)) {
             List<VectorsException> reported = new ArrayList<>();
             collection.setCorruptionHandler(reported::add);
             load(collection.points(), 0, IndexConfig.DEFAULT_MIN_ROWS);
             overwrite(collection.points(), 3, 1e6f);
-            IndexBuilder builder = new IndexBuilder(IndexingPolicy.IMMEDIATE);
+            IndexBuilder builder = new IndexBuilder(TestStores.IMMEDIATE);
             builder.add(collection);
             builder.doWork();
             assertThat(reported).singleElement().isInstanceOf(DamagedPointException.class);
@@ -150,7 +150,7 @@ class ToleratedDamageTest {
     }
 
     private PointStore denseStore(Metric metric) {
-        PointStore store = PointStore.open(TestVectors.config(directory, 8, metric));
+        PointStore store = TestStores.open(TestVectors.config(directory, 8, metric));
         store.damage().setPolicy(() -> true);
         return store;
     }

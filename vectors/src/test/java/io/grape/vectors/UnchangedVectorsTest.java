@@ -6,7 +6,7 @@ import io.grape.platform.AddressSpace;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ class UnchangedVectorsTest {
 
     @BeforeEach
     void open(@TempDir Path directory) {
-        store = PointStore.open(TestRows.config(directory, TestRows.COLUMNS));
+        store = TestStores.open(TestRows.config(directory, TestRows.COLUMNS));
     }
 
     @AfterEach
@@ -36,7 +36,7 @@ class UnchangedVectorsTest {
 
     @Test
     void upsertOfUnchangedVectorsInsertsNothingIntoTheGraph() {
-        try (GraphIndexer indexer = store.newIndexer(new GraphConfig(DENSE.dimension(), 256, 48, 16, 1))) {
+        try (GraphIndexer indexer = store.newIndexer(0, new GraphConfig(DENSE.dimension(), 256, 48, 16, 1))) {
             for (byte version = 1; version <= 3; version++) {
                 for (int id = 0; id < POINTS; id++) {
                     store.put(TestRows.random(new Random(id), id, version, TestRows.COLUMNS)

@@ -40,8 +40,8 @@ class UnindexedSearchTest {
     @CsvSource({"3, EUCLIDEAN", "40, EUCLIDEAN", "100, COSINE", "384, COSINE"})
     void quantizedBacklogIsPrunedWithHighRecall(int dimension, Metric metric) {
         Random random = new Random(dimension);
-        try (PointStore store = PointStore.open(config(directory, dimension, metric));
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(dimension));
+        try (PointStore store = TestStores.open(config(directory, dimension, metric));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(dimension));
                 TestSearcher searcher = new TestSearcher(store);
                 TestSearcher exact = new TestSearcher(store)) {
             fill(store, random, dimension, INDEXED_ROWS);
@@ -72,8 +72,8 @@ class UnindexedSearchTest {
         int dimension = 24;
         Random random = new Random(5);
         Map<Long, Long> versions = new HashMap<>();
-        try (PointStore store = PointStore.open(config(directory, dimension, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(dimension));
+        try (PointStore store = TestStores.open(config(directory, dimension, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(dimension));
                 TestSearcher searcher = new TestSearcher(store);
                 TestSearcher exact = new TestSearcher(store)) {
             int hits = 0;
@@ -81,7 +81,7 @@ class UnindexedSearchTest {
                 for (int i = 0; i < 150; i++) {
                     long id = random.nextInt(6_000);
                     if (random.nextInt(6) == 0) {
-                        store.remove(0, id);
+                        TestStores.remove(store, 0, id);
                         versions.remove(id);
                     } else {
                         put(store, id, round, clustered(random, dimension));
@@ -106,8 +106,8 @@ class UnindexedSearchTest {
     void veryLargeBacklogIsSearchedOnlyNearQuery() {
         int dimension = 16;
         Random random = new Random(7);
-        try (PointStore store = PointStore.open(config(directory, dimension, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(dimension));
+        try (PointStore store = TestStores.open(config(directory, dimension, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(dimension));
                 TestSearcher searcher = new TestSearcher(store);
                 TestSearcher exact = new TestSearcher(store)) {
             fill(store, random, dimension, INDEXED_ROWS);
@@ -136,8 +136,8 @@ class UnindexedSearchTest {
     void overwrittenRowsDoNotDisplaceLiveCandidates() {
         int dimension = 128;
         Random random = new Random(9);
-        try (PointStore store = PointStore.open(config(directory, dimension, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(dimension));
+        try (PointStore store = TestStores.open(config(directory, dimension, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(dimension));
                 TestSearcher searcher = new TestSearcher(store);
                 TestSearcher exact = new TestSearcher(store)) {
             fill(store, random, dimension, INDEXED_ROWS);
@@ -169,8 +169,8 @@ class UnindexedSearchTest {
     void rowsRemainSearchableDuringRequantizationWithNewCentroids() {
         int dimension = 32;
         Random random = new Random(11);
-        try (PointStore store = PointStore.open(config(directory, dimension, Metric.EUCLIDEAN));
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(dimension));
+        try (PointStore store = TestStores.open(config(directory, dimension, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(dimension));
                 TestSearcher searcher = new TestSearcher(store)) {
             fill(store, random, dimension, INDEXED_ROWS);
             GraphSearchTest.drain(indexer);
@@ -205,8 +205,8 @@ class UnindexedSearchTest {
                 1 << 13,
                 _ -> usableBytes.get(),
                 _ -> {});
-        try (PointStore store = PointStore.open(config);
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(dimension));
+        try (PointStore store = TestStores.open(config);
+                GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(dimension));
                 TestSearcher searcher = new TestSearcher(store);
                 TestSearcher exact = new TestSearcher(store)) {
             fill(store, random, dimension, INDEXED_ROWS);
@@ -233,8 +233,8 @@ class UnindexedSearchTest {
         int dimension = 120;
         for (String replica : List.of("searched", "not")) {
             Random random = new Random(15);
-            try (PointStore store = PointStore.open(config(directory.resolve(replica), dimension, Metric.COSINE));
-                    GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(dimension));
+            try (PointStore store = TestStores.open(config(directory.resolve(replica), dimension, Metric.COSINE));
+                    GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(dimension));
                     TestSearcher searcher = new TestSearcher(store)) {
                 fill(store, random, dimension, INDEXED_ROWS);
                 GraphSearchTest.drain(indexer);

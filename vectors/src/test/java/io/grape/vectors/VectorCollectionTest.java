@@ -11,7 +11,6 @@ import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.IndexState;
 import io.grape.vectors.collection.IndexWorker;
-import io.grape.vectors.collection.IndexingPolicy;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Metric;
@@ -37,7 +36,7 @@ class VectorCollectionTest {
 
     @Test
     void graphIsCreatedAtMinRowsAndLaterRowsFormBacklog() {
-        IndexBuilder builder = new IndexBuilder(IndexingPolicy.IMMEDIATE);
+        IndexBuilder builder = new IndexBuilder(TestStores.IMMEDIATE);
         try (VectorCollection collection = open(100, 20);
                 TestSearcher searcher = new TestSearcher(collection.points())) {
             builder.add(collection);
@@ -65,7 +64,7 @@ class VectorCollectionTest {
             assertThat(collection.isBacklogFull()).isFalse();
 
             assertThat(collection.indexedRows()).isEqualTo(140);
-            assertThat(collection.graphNodes()).isEqualTo(140);
+            assertThat(TestStores.graphNodes(collection.points())).isEqualTo(140);
             assertThat(collection.backlogRows()).isZero();
             assertThat(collection.points().size()).isEqualTo(140);
 
@@ -75,7 +74,7 @@ class VectorCollectionTest {
             assertThat(collection.isBacklogFull()).isTrue();
             searcher.search(query(), 0, 5, 50);
             assertThat(searcher.scannedRows()).isEqualTo(21);
-            assertThat(collection.points().remove(0, 3)).isTrue();
+            assertThat(TestStores.remove(collection.points(), 0, 3)).isTrue();
             assertThat(collection.points().size()).isEqualTo(160);
         }
         assertThat(builder.doWork()).as("a closed collection is deregistered").isZero();
@@ -83,7 +82,7 @@ class VectorCollectionTest {
 
     @Test
     void workerIndexesAlongsideBuilderAndDropsClosedCollections() {
-        IndexBuilder builder = new IndexBuilder(IndexingPolicy.IMMEDIATE);
+        IndexBuilder builder = new IndexBuilder(TestStores.IMMEDIATE);
         IndexWorker worker = builder.newWorker(2);
         assertThat(worker.roleName()).isEqualTo("index-2");
         try (VectorCollection collection = open(50, 1_000);
@@ -136,7 +135,7 @@ class VectorCollectionTest {
     @Test
     void collectionWithIndexDisabledHasNoGraph() {
         try (VectorCollection collection = VectorCollection.of(
-                PointStore.open(config(directory, DIMENSION, Metric.COSINE)), IndexConfig.disabled())) {
+                TestStores.open(config(directory, DIMENSION, Metric.COSINE)), IndexConfig.disabled())) {
             fill(collection, 0, 50);
             assertThat(collection.buildWork(10)).isZero();
             assertThat(collection.indexState()).isEqualTo(IndexState.OFF);
@@ -148,7 +147,7 @@ class VectorCollectionTest {
     @Test
     void indexingPausesWithoutSpaceAndSearchesFallBackToScan() {
         try (VectorCollection collection = VectorCollection.of(
-                        PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN, 400_000)),
+                        TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN, 400_000)),
                         new IndexConfig(true, 20, 1, _ -> new GraphConfig(DIMENSION, 1 << 12, 40, 16, 1)));
                 TestSearcher searcher = new TestSearcher(collection.points())) {
             fill(collection, 0, 60);
@@ -167,7 +166,7 @@ class VectorCollectionTest {
     @Test
     void pointsAreAdmittedWhenFirstGraphFileDoesNotFit() {
         try (VectorCollection collection = VectorCollection.of(
-                PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN, 400_000)),
+                TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN, 400_000)),
                 new IndexConfig(true, 20, 1, _ -> new GraphConfig(DIMENSION, 1 << 12, 40, 16, 1)))) {
             fill(collection, 0, 60);
             assertThat(collection.points().hasCapacityFor(100, 0)).isTrue();
@@ -192,7 +191,7 @@ class VectorCollectionTest {
             }
         };
         try (VectorCollection collection = VectorCollection.of(
-                PointStore.open(
+                TestStores.open(
                         config(directory, DIMENSION, Metric.EUCLIDEAN, 1 << 28).withDiskSpace(nearlyFull)),
                 new IndexConfig(true, 20, 1, _ -> new GraphConfig(DIMENSION, 1 << 12, 40, 16, 1)))) {
             fill(collection, 0, 60);
@@ -209,13 +208,13 @@ class VectorCollectionTest {
         IndexConfig index = new IndexConfig(true, 20, 1 << 20, _ -> graph);
         long budget;
         try (VectorCollection unconstrained =
-                VectorCollection.of(PointStore.open(configWithLargeIdMap("unconstrained", 1 << 28)), index)) {
+                VectorCollection.of(TestStores.open(configWithLargeIdMap("unconstrained", 1 << 28)), index)) {
             fill(unconstrained, 0, 60);
             assertThat(unconstrained.buildWork(1)).isOne();
             budget = unconstrained.points().fileBytes();
         }
         try (VectorCollection collection =
-                VectorCollection.of(PointStore.open(configWithLargeIdMap("tight", budget)), index)) {
+                VectorCollection.of(TestStores.open(configWithLargeIdMap("tight", budget)), index)) {
             fill(collection, 0, 60);
             assertThat(collection.points().hasCapacityFor(200, 0)).isTrue();
             collection.buildWork(1);
@@ -240,7 +239,7 @@ class VectorCollectionTest {
     void capacityCheckAccountsForNextGraphFile() {
         GraphConfig graph = new GraphConfig(DIMENSION, 64, 40, 16, 1);
         try (VectorCollection collection = VectorCollection.of(
-                PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN, 1 << 18)),
+                TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN, 1 << 18)),
                 new IndexConfig(true, 20, 1 << 20, _ -> graph))) {
             int added = 0;
             while (collection.points().hasCapacityFor(1, 0) && added < 5_000) {
@@ -260,13 +259,13 @@ class VectorCollectionTest {
         try (VectorCollection collection = open(50, 1_000)) {
             fill(collection, 0, 300);
             drain(collection);
-            collection.points().checkpoint(4);
+            TestStores.checkpoint(collection.points(), 4);
             fill(collection, 300, 320);
-            collection.points().checkpoint(5);
+            TestStores.checkpoint(collection.points(), 5);
         }
         try (VectorCollection collection = open(50, 1_000);
                 TestSearcher searcher = new TestSearcher(collection.points())) {
-            assertThat(collection.points().checkpointPosition()).isEqualTo(5);
+            assertThat(TestStores.checkpointPosition(collection.points())).isEqualTo(5);
             searcher.search(query(), 0, 5, 50);
             assertThat(searcher.isExact()).isFalse();
             assertThat(searcher.scannedRows()).isEqualTo(20);
@@ -304,7 +303,7 @@ class VectorCollectionTest {
             assertThat(collection.indexedRows()).isEqualTo(200);
             fill(collection, 200, 260);
             drain(collection);
-            assertThat(collection.graphNodes()).isEqualTo(260);
+            assertThat(TestStores.graphNodes(collection.points())).isEqualTo(260);
             for (int id = 0; id < 260; id++) {
                 searcher.search(buffer(vector(id)), 0, 1, 60);
                 assertThat(searcher.idLow(0)).isEqualTo(id);
@@ -340,9 +339,9 @@ class VectorCollectionTest {
 
     @Test
     void builderCheckpointsGraphsOnClose() {
-        IndexBuilder builder = new IndexBuilder(IndexingPolicy.IMMEDIATE);
+        IndexBuilder builder = new IndexBuilder(TestStores.IMMEDIATE);
         VectorCollection closed = VectorCollection.of(
-                PointStore.open(config(directory.resolve("other"), DIMENSION, Metric.EUCLIDEAN)),
+                TestStores.open(config(directory.resolve("other"), DIMENSION, Metric.EUCLIDEAN)),
                 indexConfig(50, 1_000));
         try (VectorCollection collection = open(50, 1_000)) {
             builder.add(closed);
@@ -352,7 +351,7 @@ class VectorCollectionTest {
             closed.close();
             builder.onClose();
             assertThat(builder.roleName()).isEqualTo("index");
-            collection.points().checkpoint(1);
+            TestStores.checkpoint(collection.points(), 1);
         }
         assertThat(Files.exists(directory.resolve("graph.manifest"))).isTrue();
     }
@@ -362,12 +361,12 @@ class VectorCollectionTest {
         assertThatThrownBy(() -> new IndexConfig(true, 0, 1, _ -> GraphConfig.of(3)))
                 .isInstanceOfSatisfying(
                         VectorsException.class, e -> assertThat(e.reason()).isEqualTo(Reason.INVALID_CONFIG));
-        assertThat(IndexConfig.defaults().minRows()).isEqualTo(2_000);
+        assertThat(TestStores.DEFAULT_INDEX.minRows()).isEqualTo(2_000);
     }
 
     private VectorCollection open(int minRows, int maxUnindexedRows) {
         return VectorCollection.of(
-                PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN)),
+                TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN)),
                 indexConfig(minRows, maxUnindexedRows));
     }
 
@@ -394,7 +393,7 @@ class VectorCollectionTest {
 
     static void fill(VectorCollection collection, int from, int to) {
         for (int id = from; id < to; id++) {
-            collection.points().upsert(0, id, 1, buffer(vector(id)), 0, NO_PAYLOAD, 0, 0);
+            TestStores.upsert(collection.points(), 0, id, 1, buffer(vector(id)), 0, NO_PAYLOAD, 0, 0);
         }
     }
 

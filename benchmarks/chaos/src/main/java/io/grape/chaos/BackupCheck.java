@@ -101,7 +101,7 @@ final class BackupCheck implements Runnable {
         try (BackupRepository repository = BackupRepository.open(directory.toString(), null)) {
             int chainLength = chain.acknowledged();
             BackupInfo backup = chain.during(client, () -> Backup.to(repository).run(client));
-            repository.prune(1, false);
+            repository.prune(1, false, null);
             Restore.of(repository, backup.id())
                     .collection(WriteChain.COLLECTION, RESTORED_CHAIN)
                     .overwrite(true)

@@ -18,6 +18,8 @@ class NodeLogCheckerTest {
     private static final List<String> NODE_SOURCES = List.of(
             "../../raft/src/main/java",
             "../../node/store/src/main/java",
+            "../../node/durability/src/main/java",
+            "../../node/reads/src/main/java",
             "../../node/cluster/src/main/java",
             "../../node/server/src/main/java",
             "../../node/runtime/src/main/java",

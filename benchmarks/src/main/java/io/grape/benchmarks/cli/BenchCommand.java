@@ -17,6 +17,7 @@ import io.grape.benchmarks.streaming.StreamingBenchmark;
 import io.grape.benchmarks.system.SystemBenchmark;
 import io.grape.benchmarks.text.Bm25Benchmark;
 import io.grape.benchmarks.vectors.VectorsBenchmark;
+import io.grape.benchmarks.visibility.VisibilityBenchmark;
 import picocli.CommandLine.Command;
 
 /** {@code grape bench}: the parent of all benchmark commands. */
@@ -43,7 +44,8 @@ import picocli.CommandLine.Command;
             StoresBenchmark.class,
             StreamingBenchmark.class,
             SystemBenchmark.class,
-            VectorsBenchmark.class
+            VectorsBenchmark.class,
+            VisibilityBenchmark.class
         },
         description = "Benchmarks Grape against other systems and writes tables, JSON results and charts.",
         footerHeading = "%nExamples:%n",

@@ -1,10 +1,16 @@
 package io.grape.benchmarks.micro;
 
+import io.grape.raft.core.BootstrapPolicy;
 import io.grape.raft.core.HardState;
 import io.grape.raft.core.MessageList;
+import io.grape.raft.core.NodeIncarnation;
 import io.grape.raft.core.RaftConfig;
 import io.grape.raft.core.RaftGroup;
+import io.grape.raft.core.RaftLimits;
+import io.grape.raft.core.RaftLog;
 import io.grape.raft.core.RaftOutput;
+import io.grape.raft.core.RaftTiming;
+import io.grape.raft.core.RaftTrace;
 import io.grape.raft.core.Role;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -51,16 +57,23 @@ public class CoreBenchmark {
     private RingLog singleVoterLog;
     private long nowNs;
 
+    /** Creates a new replica with default settings, which never compacts its log. */
+    static RaftGroup newGroup(int groupId, int nodeId, List<Integer> members, RaftLog log) {
+        var identity = new NodeIncarnation(0, 0, BootstrapPolicy.TRUSTED, false);
+        var config = new RaftConfig(groupId, nodeId, members, RaftTiming.DEFAULT, RaftLimits.DEFAULT, nodeId, identity);
+        return new RaftGroup(config, log, new NoOpSnapshotStore(), HardState.NEW, 0, RaftTrace.NONE);
+    }
+
     /** Creates both groups and elects node 0 as their leader. */
     @Setup(Level.Trial)
     public void electLeaders() {
         for (int i = 0; i < REPLICAS; i++) {
             logs[i] = new RingLog();
-            outputs[i] = new RaftOutput();
-            groups[i] = new RaftGroup(RaftConfig.of(1, i, List.of(0, 1, 2)), logs[i], HardState.NEW, 0);
+            outputs[i] = new RaftOutput(false, _ -> 0);
+            groups[i] = newGroup(1, i, List.of(0, 1, 2), logs[i]);
         }
         singleVoterLog = new RingLog();
-        singleVoter = new RaftGroup(RaftConfig.of(2, 0, List.of(0)), singleVoterLog, HardState.NEW, 0);
+        singleVoter = newGroup(2, 0, List.of(0), singleVoterLog);
         nowNs = TimeUnit.SECONDS.toNanos(3);
         groups[0].tick(nowNs, outputs[0]);
         for (int i = 0; i < 2 * REPLICAS; i++) {

@@ -8,9 +8,10 @@ import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.query.RowFilter;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.search.RowFilter;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
 import java.nio.ByteOrder;
@@ -67,7 +68,7 @@ public class GraphBenchmark {
     private StoreView view;
     private UnsafeBuffer vectors;
     private UnsafeBuffer queries;
-    private final UnsafeBuffer noPayload = new UnsafeBuffer(new byte[0]);
+    private final Row row = new Row();
     private final SearchParameters parameters = new SearchParameters();
     private final RoaringBitmap evenRows = new RoaringBitmap();
     private RowFilter evenFilter;
@@ -89,7 +90,7 @@ public class GraphBenchmark {
                 _ -> {});
         IndexConfig index = new IndexConfig(true, 1, Long.MAX_VALUE, _ -> GraphConfig.of(dimension));
         Kernels.startProbe().join();
-        collection = VectorCollection.of(PointStore.open(config), index);
+        collection = VectorCollection.of(PointStore.create(config), index);
         view = collection.points().newView();
         SplittableRandom random = new SplittableRandom(5);
         vectors = randomVectors(random, points);
@@ -116,7 +117,8 @@ public class GraphBenchmark {
     }
 
     private void add(int id) {
-        collection.points().upsert(0, id, 1, vectors, id * dimension * Float.BYTES, noPayload, 0, 0);
+        collection.points().put(row.reset(0, id, 1).putDense(column, vectors, id * dimension * Float.BYTES));
+        collection.points().publishInBulk();
     }
 
     private long search() {

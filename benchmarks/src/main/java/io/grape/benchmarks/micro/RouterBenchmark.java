@@ -56,13 +56,15 @@ public class RouterBenchmark {
     /** Measures the throughput of independent lookups, as when a client routes a batch. */
     @Benchmark
     public int groupOf() {
-        return router.groupOf(COLLECTION, 0, id++);
+        ShardTable table = router.table();
+        return table.groupOf(table.shardOf(COLLECTION, 0, id++));
     }
 
     /** Measures lookup latency by making each lookup depend on the previous one. */
     @Benchmark
     public long groupOfDependent() {
-        id += router.groupOf(COLLECTION, 0, id) + 1;
+        ShardTable table = router.table();
+        id += table.groupOf(table.shardOf(COLLECTION, 0, id)) + 1;
         return id;
     }
 

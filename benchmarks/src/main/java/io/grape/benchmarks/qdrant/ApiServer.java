@@ -72,6 +72,14 @@ public record ApiServer(URI rest, URI grpc, List<Long> pids) {
         return pids.isEmpty() ? Double.NaN : ProcStat.field(ProcStat.read(pids.getFirst(), "status"), field) / 1024.0;
     }
 
+    /** Returns whether this node knows a collection, and reports all its replicas as active. */
+    public boolean hasActiveReplicas(String collection) {
+        String path = "/collections/" + collection;
+        return call("GET", path + "/exists").required("exists").asBoolean()
+                && call("GET", path + "/cluster").findValuesAsString("state").stream()
+                        .allMatch("Active"::equals);
+    }
+
     /** Waits until a collection has been green for some time, and returns the seconds until it was last seen otherwise. */
     public double awaitIndexed(String collection) {
         long startNs = System.nanoTime();

@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -62,18 +63,14 @@ public abstract sealed class Connection implements AutoCloseable permits HttpCon
     /**
      * Sends requests over several connections, each one at a time, and returns their combined outcome. Throws on failure.
      *
-     * @param bodies returns the next request; called by all connections
+     * @param request sends the next request; called by all connections
      * @param run runs the load of one connection to its end
      */
     public static Outcome send(
-            int connections,
-            Supplier<Connection> connect,
-            String target,
-            Supplier<byte[]> bodies,
-            Function<Load, Outcome> run) {
+            int connections, Supplier<Connection> connect, Consumer<Connection> request, Function<Load, Outcome> run) {
         List<BackgroundTask<Outcome>> clients = Stream.generate(() -> BackgroundTask.call("connection", _ -> {
                     try (Connection connection = connect.get()) {
-                        return run.apply(Load.serial(_ -> connection.call(target, bodies.get())));
+                        return run.apply(Load.serial(_ -> request.accept(connection)));
                     }
                 }))
                 .limit(connections)

@@ -8,11 +8,9 @@ import io.grape.benchmarks.qdrant.QdrantPeer;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.stores.EfTuning;
 import io.grape.benchmarks.vectors.data.Corpus;
-import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.model.json.Trees;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +33,7 @@ final class Contender {
     private final String path;
 
     /** A kind that is not tuned uses the value of {@link RequestKind#NEAREST}. */
-    private final Map<RequestKind, Integer> efs = new EnumMap<>(RequestKind.class);
+    private final Map<RequestKind, Integer> efs = new HashMap<>();
 
     /** The time to load the points, the time until they were also indexed, and the server's CPU time for both. */
     record LoadTime(double loadSeconds, double indexedSeconds, double cpuSeconds) {}
@@ -45,13 +43,13 @@ final class Contender {
         this.server = server;
         this.isInt8 = isInt8;
         this.workload = workload;
-        this.collection = collection(workload.set(), isInt8);
+        this.collection = collection(workload, isInt8);
         this.path = "/collections/" + collection;
     }
 
     /** The name identifies the content, so that a later run can recognize it. */
-    static String collection(VectorSet set, boolean isInt8) {
-        return "bench-" + set.name() + "-" + set.rows() + (isInt8 ? "-int8" : "");
+    static String collection(Workload workload, boolean isInt8) {
+        return "bench-" + workload.name() + (isInt8 ? "-int8" : "");
     }
 
     /** Returns whether an earlier run has left all points. If so, waits until they are indexed. */
@@ -80,18 +78,14 @@ final class Contender {
     /** Creates the collection with its payload indexes, and sends the upserts over REST. */
     LoadTime load(List<MemorySegment> batches) {
         drop();
-        VectorSet set = workload.set();
-        Map<String, Object> schema = new HashMap<>();
-        schema.put(
-                "vectors",
-                Map.of("dense", Map.of("size", set.dimension(), "distance", set.isAngular() ? "Cosine" : "Euclid")));
-        schema.put("sparse_vectors", Map.of("words", Map.of("modifier", "idf")));
+        Map<String, Object> schema = new HashMap<>(workload.schema());
         if (isInt8) {
             schema.put("quantization_config", QdrantPeer.INT8);
         }
         server.call("PUT", path, schema);
-        Workload.INDEXES.forEach((field, type) ->
-                server.call("PUT", path + "/index?wait=true", Map.of("field_name", field, "field_schema", type)));
+        workload.indexes()
+                .forEach((field, type) -> server.call(
+                        "PUT", path + "/index?wait=true", Map.of("field_name", field, "field_schema", type)));
 
         // A connection claims a batch when it decides to continue, and then takes the next one.
         AtomicInteger claimed = new AtomicInteger();
@@ -100,8 +94,9 @@ final class Contender {
         double seconds = Connection.send(
                         LOAD_CONNECTIONS,
                         () -> Protocol.REST.connect(server),
-                        Protocol.REST.target(Endpoint.UPSERT, collection),
-                        () -> batches.get(taken.getAndIncrement()).toArray(ValueLayout.JAVA_BYTE),
+                        connection -> connection.call(
+                                "PUT " + path + "/points?wait=true",
+                                batches.get(taken.getAndIncrement()).toArray(ValueLayout.JAVA_BYTE)),
                         load -> load.runUntil(() -> claimed.getAndIncrement() >= batches.size()))
                 .elapsedSeconds();
         return new LoadTime(seconds, seconds + server.awaitIndexed(collection), server.cpuSeconds() - cpuBefore);
@@ -118,8 +113,9 @@ final class Contender {
         int hits = 0;
         try (Connection connection = Protocol.REST.connect(server)) {
             for (int query = 0; query < truth.queryCount(); query++) {
-                byte[] request = workload.encode(kind, Protocol.REST, query, collection, params(ef));
-                byte[] response = connection.call(Protocol.REST.target(kind.endpoint, collection), request);
+                byte[] response = workload.encode(kind, Protocol.REST, query, collection, params(ef))
+                        .getFirst()
+                        .send(connection);
                 int[] ids = Trees.fromJson(response).findValues("id").stream()
                         .mapToInt(JsonNode::intValue)
                         .toArray();
@@ -139,34 +135,31 @@ final class Contender {
         String params = params(efs.getOrDefault(kind, efs.get(RequestKind.NEAREST)));
         // The second protocol must not repeat the writes of the first.
         int first = kind.isWrite() && protocol == Protocol.GRPC ? kind.distinctRequests() : 0;
-        List<byte[]> bodies = IntStream.range(first, first + kind.distinctRequests())
+        List<List<Call>> requests = IntStream.range(first, first + kind.distinctRequests())
                 .parallel()
                 .mapToObj(number -> workload.encode(kind, protocol, number, collection, params))
                 .toList();
-        return new Requests(kind, protocol, bodies);
+        return new Requests(protocol, requests);
     }
 
     /** Encoded requests, which are sent in turn. */
     final class Requests {
-        private final RequestKind kind;
         private final Protocol protocol;
-        private final List<byte[]> bodies;
-        private final String target;
+        private final List<List<Call>> requests;
         private final AtomicInteger sent = new AtomicInteger();
 
-        private Requests(RequestKind kind, Protocol protocol, List<byte[]> bodies) {
-            this.kind = kind;
+        private Requests(Protocol protocol, List<List<Call>> requests) {
             this.protocol = protocol;
-            this.bodies = bodies;
-            this.target = protocol.target(kind.endpoint, collection);
+            this.requests = requests;
         }
 
         /** Returns the mean size of the first results, by which servers and protocols can be seen to do the same work. */
         double resultSize() {
             try (Connection connection = protocol.connect(server)) {
-                return bodies.stream()
+                return requests.stream()
                         .limit(CHECKED_REQUESTS)
-                        .mapToLong(body -> protocol.resultSize(kind.endpoint, connection.call(target, body)))
+                        .flatMap(List::stream)
+                        .mapToLong(call -> protocol.resultSize(call.endpoint(), call.send(connection)))
                         .average()
                         .orElseThrow();
             }
@@ -176,8 +169,8 @@ final class Contender {
             return Connection.send(
                     connections,
                     () -> protocol.connect(server),
-                    target,
-                    () -> bodies.get(sent.getAndIncrement() % bodies.size()),
+                    connection -> requests.get(sent.getAndIncrement() % requests.size())
+                            .forEach(call -> call.send(connection)),
                     load -> load.run(seconds));
         }
 
@@ -186,12 +179,16 @@ final class Contender {
             double cpuBefore = server.cpuSeconds();
             Outcome serial = send(1, seconds);
             row.lower(name + " ms", 2, serial.percentileMs(50))
-                    .lower(name + " CPU ms", 2, 1e3 * (server.cpuSeconds() - cpuBefore) / serial.responses());
+                    .lower(cpuColumn(), 3, 1e3 * (server.cpuSeconds() - cpuBefore) / serial.responses());
             row.higher(rateColumn(), 0, send(CONNECTIONS, seconds).responsesPerSecond());
         }
     }
 
     String rateColumn() {
         return name + " /s";
+    }
+
+    String cpuColumn() {
+        return name + " CPU ms";
     }
 }

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.queries;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.grape.benchmarks.harness.BenchCluster;
@@ -12,6 +13,7 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -25,19 +27,27 @@ enum Protocol {
         }
 
         @Override
-        String target(Endpoint endpoint, String collection) {
-            return endpoint.method + " /collections/" + collection + endpoint.route;
+        Call encode(RequestKind.Step step, String collection, UnaryOperator<String> fill) {
+            String members = fill.apply(step.body().rest());
+            return new Call(
+                    step.endpoint(),
+                    fill.apply(step.endpoint().route).replace(" C", " /collections/" + collection),
+                    members.isEmpty()
+                            ? new byte[0]
+                            : TEMPLATES.writeValueAsBytes(TEMPLATES.readTree("{" + members + "}")));
         }
 
         @Override
-        byte[] encode(RequestKind kind, UnaryOperator<String> fill) {
-            return TEMPLATES.writeValueAsBytes(TEMPLATES.readTree("{" + fill.apply(kind.rest) + "}"));
+        String payload(JsonNode payload) {
+            return Trees.toJson(payload);
         }
 
         @Override
         long resultSize(Endpoint endpoint, byte[] response) {
             JsonNode tree = Trees.fromJson(response);
             return tree.findValues("id").size()
+                    + tree.findValues("a").size()
+                    + tree.findValues("ids").stream().mapToLong(JsonNode::size).sum()
                     + tree.findValues("count").stream()
                             .mapToLong(JsonNode::asLong)
                             .sum();
@@ -50,22 +60,47 @@ enum Protocol {
         }
 
         @Override
-        String target(Endpoint endpoint, String collection) {
-            return endpoint.rpc.getFullMethodName();
+        Call encode(RequestKind.Step step, String collection, UnaryOperator<String> fill) {
+            Endpoint endpoint = step.endpoint();
+            Message.Builder request =
+                    endpoint.rpc.parseRequest(InputStream.nullInputStream()).newBuilderForType();
+            try {
+                TextFormat.merge(fill.apply(step.body().grpc()), request);
+            } catch (TextFormat.ParseException e) {
+                throw new IllegalStateException(step.toString(), e);
+            }
+            setIfDeclared(request, "collection_name", collection);
+            setIfDeclared(request, "wait", true);
+            return new Call(
+                    endpoint, endpoint.rpc.getFullMethodName(), request.build().toByteArray());
+        }
+
+        private static void setIfDeclared(Message.Builder request, String name, Object value) {
+            FieldDescriptor field = request.getDescriptorForType().findFieldByName(name);
+            if (field != null) {
+                request.setField(field, value);
+            }
         }
 
         @Override
-        byte[] encode(RequestKind kind, UnaryOperator<String> fill) {
-            Message.Builder request = kind.endpoint
-                    .rpc
-                    .parseRequest(InputStream.nullInputStream())
-                    .newBuilderForType();
-            try {
-                TextFormat.merge(fill.apply("collection_name: $collection, " + kind.grpc), request);
-            } catch (TextFormat.ParseException e) {
-                throw new IllegalStateException(kind.label, e);
-            }
-            return request.build().toByteArray();
+        String payload(JsonNode payload) {
+            return payload.propertyStream()
+                    .map(member -> "{key: '" + member.getKey() + "', value: " + value(member.getValue()) + "}")
+                    .collect(Collectors.joining(", ", "[", "]"));
+        }
+
+        private String value(JsonNode value) {
+            return switch (value.getNodeType()) {
+                case OBJECT -> "{struct_value: {fields: " + payload(value) + "}}";
+                case ARRAY ->
+                    value.valueStream()
+                            .map(this::value)
+                            .collect(Collectors.joining(", ", "{list_value: {values: [", "]}}"));
+                case STRING -> "{string_value: " + value + "}";
+                case NUMBER -> (value.isIntegralNumber() ? "{integer_value: " : "{double_value: ") + value + "}";
+                case BOOLEAN -> "{bool_value: " + value + "}";
+                default -> "{null_value: NULL_VALUE}";
+            };
         }
 
         @Override
@@ -75,7 +110,7 @@ enum Protocol {
 
         private static long size(String name, Object value) {
             return switch (value) {
-                case Message _ when name.equals("id") -> 1;
+                case Message _ when List.of("id", "a", "ids").contains(name) -> 1;
                 case Message message ->
                     message.getAllFields().entrySet().stream()
                             .mapToLong(field -> size(field.getKey().getName(), field.getValue()))
@@ -100,12 +135,12 @@ enum Protocol {
 
     abstract Connection connect(ApiServer server);
 
-    /** Returns the target for {@link Connection#call}. */
-    abstract String target(Endpoint endpoint, String collection);
-
     /** Encodes a request, whose variables {@code fill} replaces. */
-    abstract byte[] encode(RequestKind kind, UnaryOperator<String> fill);
+    abstract Call encode(RequestKind.Step step, String collection, UnaryOperator<String> fill);
 
-    /** Returns the number of points and groups in a response, plus any counts. */
+    /** Returns a payload as the value of a member of a {@link Body}. */
+    abstract String payload(JsonNode payload);
+
+    /** Returns the number of points, pairs and groups in a response, plus any counts. */
     abstract long resultSize(Endpoint endpoint, byte[] response);
 }

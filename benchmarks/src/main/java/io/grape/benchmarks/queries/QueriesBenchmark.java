@@ -23,14 +23,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
@@ -50,11 +48,13 @@ import tools.jackson.databind.json.JsonMapper;
         footerHeading = "%nExamples:%n",
         footer = {
             "  grape bench queries --quick",
+            "  grape bench queries --suite features --rows 1024",
             "  grape bench queries --kinds 'nearest|filter' --protocols rest --keep target/bench/qdrant"
         })
 public final class QueriesBenchmark extends ClusterBenchmark {
     private static final String GRAPE = "Grape";
     private static final String RATIO = "ratio";
+    private static final String CPU_RATIO = "CPU ratio";
 
     /** Qdrant is compiled ahead of time, so only its caches and this client need to warm up. */
     private static final int PEER_WARM_UP_DIVISOR = 10;
@@ -62,11 +62,20 @@ public final class QueriesBenchmark extends ClusterBenchmark {
     /** Plain searches come first, and compile the code that all kinds share. */
     private static final int FIRST_WARM_UP_FACTOR = 4;
 
-    @Option(names = "--set", description = Datasets.NAMES + " By default minilm-384, or latent-384 if that is missing.")
+    @Option(
+            names = "--suite",
+            description =
+                    "common: the usual requests, on short texts. features: every other read, filter and write, on synthetic documents.")
+    private Suite suite = Suite.COMMON;
+
+    @Option(
+            names = "--set",
+            description = Datasets.NAMES
+                    + " By default minilm-384, or latent-384 if that is missing; for the features, latent-1024.")
     private @Nullable String datasetName;
 
-    @Option(names = "--rows", description = "Points to store.")
-    private int rows = 100_000;
+    @Option(names = "--rows", description = "Points to store. By default 100,000, or 50,000 for the features.")
+    private @Nullable Integer rows;
 
     @Option(
             names = "--kinds",
@@ -119,6 +128,22 @@ public final class QueriesBenchmark extends ClusterBenchmark {
     private Workload workload;
     private @Nullable List<MemorySegment> batches;
 
+    @SuppressWarnings("ImmutableEnumChecker") // The lists are immutable.
+    enum Suite {
+        COMMON(100_000, GlossWorkload.MIN_POINTS, List.of(GlossKinds.ALL)),
+        FEATURES(50_000, 1_024, List.of(ReadKinds.QUERIES, FilterKinds.ALL, ReadKinds.OPERATIONS, WriteKinds.ALL));
+
+        final int defaultRows;
+        final int minRows;
+        final List<RequestKind> kinds;
+
+        Suite(int defaultRows, int minRows, List<List<RequestKind>> kinds) {
+            this.defaultRows = defaultRows;
+            this.minRows = minRows;
+            this.kinds = kinds.stream().flatMap(List::stream).toList();
+        }
+    }
+
     private enum Configuration {
         DEFAULT,
         INT8
@@ -127,23 +152,22 @@ public final class QueriesBenchmark extends ClusterBenchmark {
     @Override
     protected void validate(OptionRules rules) {
         rules.excludes("--qdrant-url", "--qdrant", "--keep").positive("--rounds", "--seconds", "--warm-up", "--recall");
-        if (rows < Workload.MIN_POINTS) {
+        if (rows() < suite.minRows) {
             throw new ParameterException(
-                    spec.commandLine(), "--rows must be at least " + Workload.MIN_POINTS + ", but is " + rows);
+                    spec.commandLine(), "--rows must be at least " + suite.minRows + ", but is " + rows);
         }
         if (kinds().isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--kinds matches none of "
-                            + Stream.of(RequestKind.values())
-                                    .map(kind -> kind.label)
-                                    .toList());
+            throw new ParameterException(spec.commandLine(), "--kinds matches none of " + suite.kinds);
         }
     }
 
+    private int rows() {
+        return Objects.requireNonNullElse(rows, suite.defaultRows);
+    }
+
     private List<RequestKind> kinds() {
-        return Stream.of(RequestKind.values())
-                .filter(kind -> kindPattern.matcher(kind.label).find())
+        return suite.kinds.stream()
+                .filter(kind -> kindPattern.matcher(kind.label()).find())
                 .toList();
     }
 
@@ -153,7 +177,7 @@ public final class QueriesBenchmark extends ClusterBenchmark {
                 "--set",
                 "latent-8",
                 "--rows",
-                Workload.MIN_POINTS,
+                GlossWorkload.MIN_POINTS,
                 "--rounds",
                 1,
                 "--seconds",
@@ -165,17 +189,20 @@ public final class QueriesBenchmark extends ClusterBenchmark {
     @Override
     protected void measure(Path home) throws IOException {
         VectorSet set = dataset();
-        workload = new Workload(Corpus.open(set), VectorSets.texts(set, datasets.workDirectory()));
+        workload = suite == Suite.COMMON
+                ? new GlossWorkload(Corpus.open(set), VectorSets.texts(set, datasets.workDirectory()))
+                : new DocumentWorkload(Corpus.open(set));
         note(
                 "data",
-                set.name() + ", " + set.rows() + " points with text, BM25 and " + Workload.INDEXES.size()
-                        + " payload indexes");
+                set.name() + ", " + set.rows() + " points with "
+                        + workload.indexes().size() + " payload indexes, " + workload.describe());
         results.metadata(
                         "method",
                         "medians of " + rounds + " alternating rounds of " + seconds
                                 + " s; latency and server CPU with one connection, requests/s with "
                                 + Contender.CONNECTIONS)
-                .metadata(RATIO, "Grape's requests/s over those of the better Qdrant configuration");
+                .metadata(RATIO, "Grape's requests/s over those of the better Qdrant configuration")
+                .metadata(CPU_RATIO, "the server CPU per request of the better Qdrant configuration over Grape's");
         try {
             try (Arena arena = Arena.ofShared()) {
                 prepareGrape(home, arena);
@@ -190,17 +217,21 @@ public final class QueriesBenchmark extends ClusterBenchmark {
         } finally {
             CloseHelper.closeAll(resources);
         }
-        publish(servers, "queries-servers");
-        publish(recalls, "queries-recall");
-        publish(results, "queries");
+        String name = suite == Suite.COMMON ? "queries" : "features-" + set.rows();
+        publish(servers, name + "-servers");
+        publish(recalls, name + "-recall");
+        publish(results, name);
     }
 
     private VectorSet dataset() throws IOException {
+        if (suite == Suite.FEATURES) {
+            return datasets.prepare(Objects.requireNonNullElse(datasetName, "latent-1024"), rows());
+        }
         if (datasetName == null && !Files.exists(datasets.workDirectory().resolve(VectorSets.GLOSSES_FILE))) {
             note("synthetic data", "minilm-384 is missing; run grape convert glosses to measure real embeddings");
-            return datasets.prepare("latent-384", rows);
+            return datasets.prepare("latent-384", rows());
         }
-        return datasets.prepare(Objects.requireNonNullElse(datasetName, "minilm-384"), rows);
+        return datasets.prepare(Objects.requireNonNullElse(datasetName, "minilm-384"), rows());
     }
 
     private void note(String name, String text) {
@@ -241,7 +272,7 @@ public final class QueriesBenchmark extends ClusterBenchmark {
 
     /** The server never runs on the kept data itself, because the writes of one run would slow the reads of the next. */
     private void startQdrant(String name, boolean isInt8, Path program, Path home, Arena arena) throws IOException {
-        String collection = Contender.collection(workload.set(), isInt8);
+        String collection = Contender.collection(workload, isInt8);
         Path directory = Files.createDirectories(home.resolve(collection));
         Path kept = keptDirectory == null ? null : keptDirectory.resolve(collection);
         Path times = kept == null ? null : kept.resolve("load.json");
@@ -288,59 +319,48 @@ public final class QueriesBenchmark extends ClusterBenchmark {
     }
 
     private void measureKinds() throws IOException {
-        Map<String, Double> losses = new LinkedHashMap<>();
-        Map<Protocol, List<Double>> ratios = new EnumMap<>(Protocol.class);
+        Ratios rates = new Ratios(RATIO);
+        Ratios costs = new Ratios(CPU_RATIO);
         RatioChart chart = results.ratioChart("Requests per second: Grape over the better Qdrant configuration");
         tune(RequestKind.NEAREST);
         for (RequestKind kind : kinds()) {
-            if (kind != RequestKind.NEAREST) {
+            if (!kind.equals(RequestKind.NEAREST)) {
                 tune(kind);
             }
             for (Protocol protocol : protocols) {
-                String name = protocol.label + ": " + kind.label;
+                String name = protocol.label + ": " + kind.label();
                 Report.Row row = results.round(name);
                 measure(
                         kind,
                         protocol,
                         row,
-                        kind == kinds().getFirst() ? FIRST_WARM_UP_FACTOR * warmUpSeconds : warmUpSeconds);
-                double[] rates = contenders.stream()
-                        .mapToDouble(contender -> row.value(contender.rateColumn()))
-                        .toArray();
+                        kind.equals(kinds().getFirst()) ? FIRST_WARM_UP_FACTOR * warmUpSeconds : warmUpSeconds);
+                double[] rate = values(row, Contender::rateColumn);
+                double[] cpu = values(row, Contender::cpuColumn);
                 progress(
-                        "%s: %s per second",
-                        name, Arrays.stream(rates).mapToObj(Math::round).toList());
-                Arrays.stream(rates).skip(1).max().ifPresent(best -> {
-                    double ratio = rates[0] / best;
-                    row.higher(RATIO, 2, ratio);
-                    chart.add(protocol.label, kind.label, ratio);
-                    ratios.computeIfAbsent(protocol, _ -> new ArrayList<>()).add(ratio);
-                    if (ratio < 1) {
-                        losses.put(name, ratio);
-                    }
+                        "%s: %s per second, %s us of CPU",
+                        name,
+                        Arrays.stream(rate).mapToObj(Math::round).toList(),
+                        Arrays.stream(cpu).mapToObj(ms -> Math.round(1e3 * ms)).toList());
+                Arrays.stream(rate).skip(1).max().ifPresent(best -> {
+                    rates.add(row, protocol, kind, rate[0] / best);
+                    chart.add(protocol.label, kind.label(), rate[0] / best);
                 });
+                Arrays.stream(cpu).skip(1).min().ifPresent(best -> costs.add(row, protocol, kind, best / cpu[0]));
             }
         }
-        ratios.forEach((protocol, values) -> results.row(protocol.label + ": geometric mean")
-                .higher(RATIO, 2, Math.exp(values.stream().collect(Collectors.averagingDouble(Math::log)))));
-        if (!ratios.isEmpty()) {
-            results.metadata("losses", describe(losses));
-        }
+        rates.summarize(results, "losses");
+        costs.summarize(results, "CPU losses");
     }
 
-    private static String describe(Map<String, Double> losses) {
-        return losses.isEmpty()
-                ? "none"
-                : losses.entrySet().stream()
-                        .sorted(Map.Entry.comparingByValue())
-                        .map(loss -> String.format(Locale.ROOT, "%s (%.2f)", loss.getKey(), loss.getValue()))
-                        .collect(Collectors.joining("; "));
+    private double[] values(Report.Row row, Function<Contender, String> column) {
+        return contenders.stream().map(column).mapToDouble(row::value).toArray();
     }
 
     private void tune(RequestKind kind) throws IOException {
         Corpus truth = workload.truth(kind);
         if (truth != null) {
-            contenders.forEach(contender -> contender.tune(kind, truth, targetRecall, recalls.row(kind.label)));
+            contenders.forEach(contender -> contender.tune(kind, truth, targetRecall, recalls.row(kind.label())));
         }
     }
 
@@ -351,9 +371,9 @@ public final class QueriesBenchmark extends ClusterBenchmark {
             double[] sizes = prepared.values().stream()
                     .mapToDouble(Contender.Requests::resultSize)
                     .toArray();
-            if (sizes[0] == 0 || Arrays.stream(sizes).anyMatch(size -> size != sizes[0])) {
+            if ((sizes[0] == 0 && kind.returnsPoints()) || Arrays.stream(sizes).anyMatch(size -> size != sizes[0])) {
                 results.metadata(
-                        "unequal work: " + protocol.label + ": " + kind.label,
+                        "unequal work: " + protocol.label + ": " + kind.label(),
                         "mean sizes of the results " + Arrays.toString(sizes));
             }
         }

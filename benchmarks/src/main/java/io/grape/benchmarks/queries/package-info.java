@@ -1,5 +1,5 @@
 /**
- * Compares Grape with Qdrant on each kind of request. {@code RequestKind} lists the requests, {@code Workload} encodes them,
+ * Compares Grape with Qdrant on each kind of request. The classes named {@code Kinds} list the requests, a {@code Workload} encodes them,
  * and {@code Contender} sends them to one server. The calling thread drives the benchmark.
  */
 @NullMarked

@@ -66,13 +66,8 @@ final class ReplicaSet {
                                 NODES,
                                 "write_consistency_factor",
                                 isStrong ? 2 : 1));
-        nodes.forEach(node -> Await.until("active replicas", BenchCluster.TIMEOUT, () -> isActive(node)));
-    }
-
-    private static boolean isActive(ApiServer node) {
-        return node.call("GET", COLLECTION + "/exists").required("exists").asBoolean()
-                && node.call("GET", COLLECTION + "/cluster").findValuesAsString("state").stream()
-                        .allMatch("Active"::equals);
+        nodes.forEach(
+                node -> Await.until("active replicas", BenchCluster.TIMEOUT, () -> node.hasActiveReplicas("bench")));
     }
 
     private byte[] point(long id, int writer) {
@@ -94,8 +89,7 @@ final class ReplicaSet {
         return Connection.send(
                 WRITERS,
                 () -> connect(writers.getAndIncrement()),
-                upsert,
-                () -> point(nextId.getAndIncrement(), 0),
+                connection -> connection.call(upsert, point(nextId.getAndIncrement(), 0)),
                 load -> load.run(seconds));
     }
 

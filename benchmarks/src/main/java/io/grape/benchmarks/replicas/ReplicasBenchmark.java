@@ -4,23 +4,19 @@ import io.grape.benchmarks.harness.BenchCluster;
 import io.grape.benchmarks.harness.ClusterBenchmark;
 import io.grape.benchmarks.harness.Outcome;
 import io.grape.benchmarks.qdrant.ApiServer;
+import io.grape.benchmarks.qdrant.QdrantCluster;
 import io.grape.benchmarks.qdrant.QdrantPeer;
-import io.grape.benchmarks.qdrant.QdrantProcess;
 import io.grape.benchmarks.report.Report;
 import io.grape.cli.OptionRules;
-import io.grape.cli.demo.cluster.Await;
 import io.grape.testbed.process.Directories;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntSupplier;
-import org.agrona.CloseHelper;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -138,20 +134,8 @@ public final class ReplicasBenchmark extends ClusterBenchmark {
     }
 
     private void measureQdrant(boolean isStrong, Path program, Path directory, Report report) throws IOException {
-        List<QdrantProcess> peers = new ArrayList<>();
-        try {
-            while (peers.size() < ReplicaSet.NODES) {
-                Path home = Files.createDirectories(directory.resolve("peer-" + peers.size()));
-                peers.add(QdrantProcess.startPeer(program, home, peers.isEmpty() ? null : peers.getFirst()));
-            }
-            List<ApiServer> nodes = peers.stream().map(QdrantProcess::api).toList();
-            Await.until(
-                    "all peers to join",
-                    BenchCluster.TIMEOUT,
-                    () -> nodes.stream()
-                            .map(node -> node.call("GET", "/cluster"))
-                            .allMatch(status -> status.path("peers").size() == ReplicaSet.NODES
-                                    && status.at("/raft_info/is_voter").asBoolean(false)));
+        try (QdrantCluster cluster = QdrantCluster.start(program, directory, ReplicaSet.NODES)) {
+            List<ApiServer> nodes = cluster.nodes();
             ApiServer highest = Collections.max(
                     nodes,
                     Comparator.comparing(node ->
@@ -161,8 +145,6 @@ public final class ReplicasBenchmark extends ClusterBenchmark {
             String role = highest.call("GET", "/cluster").at("/raft_info/role").asString("unknown");
             report.metadata("Qdrant", qdrant.describe(highest)).metadata(name + ": Raft role of the killed peer", role);
             measure(name, new ReplicaSet(nodes, isStrong), () -> nodes.indexOf(highest), report);
-        } finally {
-            CloseHelper.closeAll(peers);
         }
     }
 

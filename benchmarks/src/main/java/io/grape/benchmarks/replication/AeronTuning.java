@@ -3,7 +3,6 @@ package io.grape.benchmarks.replication;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
 import io.grape.transport.driver.IdleMode;
 import java.util.List;
@@ -25,7 +24,7 @@ final class AeronTuning {
 
     /** Returns a media driver context for Aeron Cluster with the same socket buffers and receiver window as Grape. */
     static MediaDriver.Context driver(String directory, IdleMode idle) {
-        return DriverHandle.configureBuffers(new MediaDriver.Context(), DriverConfig.DEFAULT_SOCKET_BUFFER_LENGTH)
+        return DriverHandle.configureBuffers(new MediaDriver.Context())
                 .aeronDirectoryName(directory)
                 .threadingMode(ThreadingMode.SHARED)
                 .sharedIdleStrategy(idle.newStrategy())

@@ -7,6 +7,7 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
+import io.grape.vectors.model.Row;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ final class BareLogStore implements AutoCloseable {
 
     private final Path directory;
     private final ExpandableDirectByteBuffer pending = new ExpandableDirectByteBuffer();
+    private final Row row = new Row();
     private int pendingBytes;
     private @Nullable PointStore store;
     private long version;
@@ -47,7 +49,9 @@ final class BareLogStore implements AutoCloseable {
         while (end - offset >= HEADER_BYTES && end - offset >= pending.getInt(offset, LITTLE_ENDIAN)) {
             int length = pending.getInt(offset, LITTLE_ENDIAN);
             int id = pending.getInt(offset + Integer.BYTES, LITTLE_ENDIAN);
-            storeFor(length).upsert(0, id, ++version, pending, offset, pending, 0, 0);
+            PointStore target = storeFor(length);
+            target.put(row.reset(0, id, ++version).putDense(target.columns().getFirst(), pending, offset));
+            target.publishInBulk();
             offset += length;
         }
         pendingBytes = end - offset;
@@ -61,7 +65,8 @@ final class BareLogStore implements AutoCloseable {
                 || store.rowCount() * entryBytes >= MAX_STORE_BYTES) {
             close();
             List<Column> columns = List.of(Column.dense(0, entryBytes / Float.BYTES, Metric.DOT));
-            store = PointStore.open(PointStoreConfig.of(Directories.recreate(directory), columns, Long.MAX_VALUE / 2));
+            store = PointStore.create(
+                    PointStoreConfig.of(Directories.recreate(directory), columns, Long.MAX_VALUE / 2));
         }
         return store;
     }

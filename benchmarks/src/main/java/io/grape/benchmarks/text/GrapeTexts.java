@@ -1,5 +1,12 @@
 package io.grape.benchmarks.text;
 
+import io.grape.engine.filter.Expiry;
+import io.grape.engine.index.PayloadIndexer;
+import io.grape.engine.index.PayloadSearcher;
+import io.grape.engine.index.StoreIndex;
+import io.grape.engine.stage.StageContext;
+import io.grape.engine.stage.StageExecutor;
+import io.grape.engine.text.Bm25Embedder;
 import io.grape.model.Bm25;
 import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
@@ -10,18 +17,12 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageResult;
-import io.grape.query.index.PayloadIndexer;
-import io.grape.query.index.PayloadSearcher;
-import io.grape.query.index.StoreIndex;
-import io.grape.query.stage.StageContext;
-import io.grape.query.stage.StageExecutor;
-import io.grape.query.text.Bm25Embedder;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.StoreView;
+import io.grape.vectors.search.WorkMeter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -54,7 +55,7 @@ final class GrapeTexts implements TextEngine {
 
     static GrapeTexts create(Path directory, double averageLength) {
         return new GrapeTexts(
-                PointStore.open(PointStoreConfig.of(directory, List.of(COLUMN), BUDGET_BYTES)),
+                PointStore.create(PointStoreConfig.of(directory, List.of(COLUMN), BUDGET_BYTES)),
                 Bm25.DEFAULT.analysis(TextAnalysis.DEFAULT).averageLength(averageLength));
     }
 
@@ -89,7 +90,7 @@ final class GrapeTexts implements TextEngine {
                 .limit(limit)
                 .withPayload(PayloadSelector.NONE);
         try (PayloadSearcher searcher = index.searcher(view.begin(), SCHEMA, WorkMeter.UNLIMITED)) {
-            StageContext context = new StageContext(view, SCHEMA, searcher, WorkMeter.UNLIMITED, true);
+            StageContext context = new StageContext(view, SCHEMA, searcher, Expiry.NEVER, WorkMeter.UNLIMITED, true, 1);
             var result = (StageResult.Points) new StageExecutor(context, limit, Integer.MAX_VALUE, _ -> {})
                     .execute(Stage.Points.of(request), List.of());
             return result.hits().stream()

@@ -1,6 +1,12 @@
 package io.grape.benchmarks.vectors;
 
 import io.grape.benchmarks.vectors.data.VectorSet;
+import io.grape.engine.filter.Expiry;
+import io.grape.engine.index.PayloadIndexer;
+import io.grape.engine.index.PayloadSearcher;
+import io.grape.engine.index.StoreIndex;
+import io.grape.engine.stage.StageContext;
+import io.grape.engine.stage.StageExecutor;
 import io.grape.model.Payloads;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
@@ -9,11 +15,6 @@ import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageResult;
-import io.grape.query.index.PayloadIndexer;
-import io.grape.query.index.PayloadSearcher;
-import io.grape.query.index.StoreIndex;
-import io.grape.query.stage.StageContext;
-import io.grape.query.stage.StageExecutor;
 import io.grape.testbed.process.Directories;
 import io.grape.vectors.GraphIndexer;
 import io.grape.vectors.PointStore;
@@ -22,8 +23,8 @@ import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.StoreView;
+import io.grape.vectors.search.WorkMeter;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ final class FilteredGrape implements AutoCloseable {
         this.workload = workload;
         this.schema = schema;
         this.store = store;
-        this.graph = store.newIndexer(GraphConfig.of(workload.set().dimension()));
+        this.graph = store.newIndexer(0, GraphConfig.of(workload.set().dimension()));
         Kernels.startProbe().join();
         this.payloadIndex = indexer.indexFor(store, corruption -> {
             throw corruption;
@@ -75,7 +76,7 @@ final class FilteredGrape implements AutoCloseable {
         Path directory = Directories.recreate(set.directory().resolve("filtered-grape"));
         List<Column> columns = List.of(Column.dense(0, set.dimension(), set.metric()));
         return new FilteredGrape(
-                workload, schema, PointStore.open(PointStoreConfig.of(directory, columns, BUDGET_BYTES)));
+                workload, schema, PointStore.create(PointStoreConfig.of(directory, columns, BUDGET_BYTES)));
     }
 
     /** Returns the JSON payload of a row. */
@@ -142,7 +143,7 @@ final class FilteredGrape implements AutoCloseable {
                 .limit(FilteredWorkload.K)
                 .withPayload(PayloadSelector.NONE);
         try (PayloadSearcher searcher = payloadIndex.searcher(view.begin(), schema, WorkMeter.UNLIMITED)) {
-            StageContext context = new StageContext(view, schema, searcher, WorkMeter.UNLIMITED, true);
+            StageContext context = new StageContext(view, schema, searcher, Expiry.NEVER, WorkMeter.UNLIMITED, true, 1);
             return (StageResult.Points) new StageExecutor(context, FilteredWorkload.K, Integer.MAX_VALUE, _ -> {})
                     .execute(Stage.Points.of(request), List.of());
         } finally {

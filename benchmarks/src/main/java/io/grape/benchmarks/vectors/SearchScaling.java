@@ -10,8 +10,8 @@ import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.StoreView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,8 +38,8 @@ public final class SearchScaling {
         Column column = Column.dense(0, set.dimension(), set.metric());
         List<double[]> rounds = new ArrayList<>();
         Kernels.startProbe().join();
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, List.of(column), Long.MAX_VALUE / 2));
-                GraphIndexer indexer = store.newIndexer(GraphConfig.of(set.dimension()))) {
+        try (PointStore store = PointStore.create(PointStoreConfig.of(directory, List.of(column), Long.MAX_VALUE / 2));
+                GraphIndexer indexer = store.newIndexer(0, GraphConfig.of(set.dimension()))) {
             indexer.buildWork(set.rows());
             Runnable task = () -> {
                 UnsafeBuffer buffer = new UnsafeBuffer(queries);

@@ -171,6 +171,31 @@ class BenchmarkSmokeScenario {
     }
 
     @Test
+    void queriesSendsEveryFeatureOverBothProtocols() throws Exception {
+        CommandResult result =
+                benchWithPeer("queries --suite features --configurations default --quick --dir DIR --work WORK");
+
+        for (String protocol : List.of("REST", "gRPC")) {
+            for (String row : List.of("learned sparse", "filter: phrase", "matrix pairs", "write: update a vector")) {
+                assertThat(result.tableValue(protocol + ": " + row, "ratio"))
+                        .as("%s: %s", protocol, row)
+                        .isPositive();
+            }
+        }
+        assertThat(result.output()).doesNotContain("unequal work");
+    }
+
+    @Test
+    void visibilityReportsEachRateAndHalfOfThePeak() throws Exception {
+        CommandResult result = bench("visibility --quick --no-peers --dir DIR");
+
+        assertThat(result.tableValue("Grape, 200/s", "visible p50 ms")).isPositive();
+        assertThat(result.tableValue("Grape, 200/s", "failed searches")).isZero();
+        assertThat(result.tableValue("Grape, half of the peak", "commit p99 ms"))
+                .isPositive();
+    }
+
+    @Test
     void storesFindsQdrantByUrl() throws Exception {
         CommandResult result = benchWithPeer("stores --quick --systems qdrant,qdrant-int8 --dir DIR --work WORK");
 

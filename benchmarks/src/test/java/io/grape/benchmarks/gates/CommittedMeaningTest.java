@@ -65,9 +65,10 @@ class CommittedMeaningTest {
     static void importAllClasses() {
         Repository repository = Repository.find();
         classes = new ClassFileImporter()
-                .importPaths(Stream.of("model", "node/query", "node/store", "node/cluster")
-                        .map(module -> repository.classesDirectory(module, "main"))
-                        .toList());
+                .importPaths(
+                        Stream.of("model", "node/engine", "node/store", "node/durability", "node/reads", "node/cluster")
+                                .map(module -> repository.classesDirectory(module, "main"))
+                                .toList());
     }
 
     @Test
@@ -114,7 +115,7 @@ class CommittedMeaningTest {
                         || type.isAssignableTo(EntryTask.class)
                         || type.isAssignableTo(CatalogEditor.class)
                         || type.isAssignableTo(WriteHandler.class)
-                        || type.getPackageName().equals("io.grape.query.update"))
+                        || type.getPackageName().equals("io.grape.engine.update"))
                 .flatMap(type -> type.getMethods().stream())
                 .filter(method -> !method.getOwner().isAssignableTo(WriteHandler.class)
                         || method.getName().equals("apply"))

@@ -55,7 +55,7 @@ class HelpExamplesTest {
             }
         }
         assertThat(missingExamples)
-                .as("commands without an example; add one to the footer or to HelpExamples")
+                .as("commands without an example; add one to the footer")
                 .isEmpty();
     }
 

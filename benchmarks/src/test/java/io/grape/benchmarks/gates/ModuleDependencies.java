@@ -16,18 +16,21 @@ final class ModuleDependencies {
     static final Map<String, Set<String>> ALLOWED = Map.ofEntries(
             Map.entry("platform", Set.of()),
             Map.entry("codecs", Set.of("platform")),
-            Map.entry("transport", Set.of("codecs")),
-            Map.entry("raft", Set.of("codecs")),
+            Map.entry("common", Set.of("codecs")),
+            Map.entry("transport", Set.of("common")),
+            Map.entry("raft", Set.of("common")),
             Map.entry("shards", Set.of("codecs")),
             Map.entry("vectors", Set.of("platform")),
-            Map.entry("model", Set.of("codecs")),
+            Map.entry("model", Set.of("common")),
             Map.entry("client", Set.of("model", "transport", "shards")),
             Map.entry("tools/mapping", Set.of()),
-            Map.entry("tools/ingest", Set.of("client", "tools/mapping", "node/query")),
+            Map.entry("tools/ingest", Set.of("client", "tools/mapping", "node/engine")),
             Map.entry("tools/backup", Set.of("client")),
-            Map.entry("node/query", Set.of("model", "shards", "vectors")),
-            Map.entry("node/store", Set.of("node/query", "raft")),
-            Map.entry("node/cluster", Set.of("node/store")),
+            Map.entry("node/engine", Set.of("model", "shards", "vectors")),
+            Map.entry("node/store", Set.of("node/engine", "raft")),
+            Map.entry("node/durability", Set.of("node/store")),
+            Map.entry("node/reads", Set.of("node/store")),
+            Map.entry("node/cluster", Set.of("node/durability", "node/reads")),
             Map.entry("node/server", Set.of("node/cluster", "transport")),
             Map.entry("node/runtime", Set.of("node/server", "client")),
             Map.entry("node/gateway", Set.of("client", "tools/backup")),
@@ -64,7 +67,7 @@ final class ModuleDependencies {
         int dot = suffix.indexOf('.');
         String name = dot < 0 ? suffix : suffix.substring(0, dot);
         return switch (name) {
-            case "query", "store", "cluster", "server", "gateway", "cli" -> "node/" + name;
+            case "engine", "store", "durability", "reads", "cluster", "server", "gateway", "cli" -> "node/" + name;
             case "mapping", "ingest", "backup" -> "tools/" + name;
             case "node" -> "node/runtime";
             case "testbed", "chaos" -> "benchmarks/" + name;

@@ -3,9 +3,7 @@ package io.grape.benchmarks.micro;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.grape.raft.core.HardState;
 import io.grape.raft.core.MessageList;
-import io.grape.raft.core.RaftConfig;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftOutput;
 import io.grape.raft.core.Role;
@@ -20,14 +18,16 @@ import org.junit.jupiter.api.Test;
 class CoreAllocationTest {
     private final RaftGroup[] groups = new RaftGroup[3];
     private final RingLog[] logs = {new RingLog(), new RingLog(), new RingLog()};
-    private final RaftOutput[] outputs = {new RaftOutput(), new RaftOutput(), new RaftOutput()};
+    private final RaftOutput[] outputs = {
+        new RaftOutput(false, _ -> 0), new RaftOutput(false, _ -> 0), new RaftOutput(false, _ -> 0)
+    };
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[512]);
     private long nowNs;
 
     @Test
     void replicatedProposalAllocatesNothing() {
         for (int i = 0; i < 3; i++) {
-            groups[i] = new RaftGroup(RaftConfig.of(1, i, List.of(0, 1, 2)), logs[i], HardState.NEW, 0);
+            groups[i] = CoreBenchmark.newGroup(1, i, List.of(0, 1, 2), logs[i]);
         }
         nowNs = 3_000_000_000L;
         groups[0].tick(nowNs, outputs[0]);
@@ -58,7 +58,7 @@ class CoreAllocationTest {
 
     @Test
     void singleVoterProposalAllocatesNothing() {
-        RaftGroup group = new RaftGroup(RaftConfig.of(1, 0, List.of(0)), logs[0], HardState.NEW, 0);
+        RaftGroup group = CoreBenchmark.newGroup(1, 0, List.of(0), logs[0]);
         RaftOutput out = outputs[0];
         nowNs = 3_000_000_000L;
         group.tick(nowNs, out);

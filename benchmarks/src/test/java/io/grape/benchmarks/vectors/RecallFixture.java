@@ -8,10 +8,12 @@ import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.query.Hits;
-import io.grape.vectors.query.RowFilter;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.search.Hits;
+import io.grape.vectors.search.RowFilter;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.StoreView;
+import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -57,23 +59,24 @@ final class RecallFixture implements AutoCloseable {
         this.dimension = dimension;
         this.column = Column.dense(0, dimension, metric);
         this.config = PointStoreConfig.of(directory, List.of(column), 1L << 32);
-        open();
+        open(PointStore.create(config));
     }
 
-    private void open() {
-        store = PointStore.open(config);
-        indexer = store.newIndexer(GraphConfig.of(dimension));
+    private void open(PointStore opened) {
+        store = opened;
+        indexer = store.newIndexer(0, GraphConfig.of(dimension));
     }
 
     void put(long id, float[] vector) {
-        UnsafeBuffer buffer = buffer(vector);
-        store.upsert(0, id, 1, buffer, 0, buffer, 0, 0);
+        store.put(new Row().reset(0, id, 1).putDense(column, buffer(vector), 0));
+        store.publishInBulk();
         points.remove(id);
         points.put(id, vector);
     }
 
     void delete(long id) {
-        store.remove(0, id);
+        store.delete(0, id);
+        store.publishInBulk();
         points.remove(id);
     }
 
@@ -82,7 +85,7 @@ final class RecallFixture implements AutoCloseable {
         indexer.expectSearches();
         indexer.buildWork(300);
         for (int i = 0; i < 40; i++) {
-            indexer.quantizeUnindexedRows();
+            indexer.buildWork(0);
         }
     }
 
@@ -115,9 +118,10 @@ final class RecallFixture implements AutoCloseable {
     }
 
     void restart() {
-        store.checkpoint(1);
+        StoreManifest saved = store.captureManifest(1);
+        indexer.checkpoint();
         close();
-        open();
+        open(PointStore.open(config, saved, Runnable::run));
     }
 
     Result measure(List<float[]> queries) {

@@ -2,14 +2,13 @@ package io.grape.testbed;
 
 import io.grape.codecs.sbe.AppendEntriesDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.transport.fault.LinkFaults;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.agrona.DirectBuffer;
 
 /** Drops, duplicates or delays peer messages as configured in {@link NodeFaults}. Confined to the sending thread. */
-final class FaultyLinks implements LinkFaults {
+final class FaultyLinks implements FaultInjectingSender.Rules {
     private static final int PER_MILLE = 1000;
 
     private final NodeFaults faults;
@@ -22,8 +21,7 @@ final class FaultyLinks implements LinkFaults {
         this.random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     }
 
-    @Override
-    public int copies(int peerNodeId) {
+    int copies(int peerNodeId) {
         if (faults.isBlocked(peerNodeId)) {
             return 0;
         }

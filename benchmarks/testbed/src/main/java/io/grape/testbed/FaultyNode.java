@@ -37,7 +37,8 @@ final class FaultyNode {
         Path directory = configFile.resolveSibling("");
         NodeFaults faults = NodeFaults.open(directory);
         NodeEnvironment environment = new NodeEnvironment(
-                new FaultyLinks(faults, ProcessHandle.current().pid()),
+                new FaultInjectingSender(
+                        new FaultyLinks(faults, ProcessHandle.current().pid())),
                 new FaultyFiles(faults, directory.resolve(UNSYNCED_DIRECTORY)),
                 new FaultyClock(faults, System::nanoTime));
         try {

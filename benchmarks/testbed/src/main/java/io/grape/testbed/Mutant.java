@@ -79,8 +79,8 @@ public enum Mutant {
                     "syncIncrementally",
                     CodeBuilder::return_),
             new Mutation(
-                    "io.grape.store.checkpoint.CheckpointStep",
-                    "io.grape.store.checkpoint.PlatformCheckpointFiles",
+                    "io.grape.durability.checkpoint.CheckpointStep",
+                    "io.grape.durability.checkpoint.PlatformCheckpointFiles",
                     "syncStore",
                     CodeBuilder::return_));
 

@@ -2,12 +2,12 @@ package io.grape.client.bulk;
 
 import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.JvmFlags;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupSizeEncodingEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.common.JvmFlags;
 import io.grape.model.PointId;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -15,8 +15,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.UUID;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,8 +60,8 @@ public final class PointBatch {
     private long[] idsLow = new long[INITIAL_POINTS];
     private int[] payloadOffsets = new int[INITIAL_POINTS];
     private long[] expectedVersions = new long[INITIAL_POINTS];
-    private final UnsafeBuffer vectors = emptyBuffer();
-    private final UnsafeBuffer payloads = emptyBuffer();
+    private final ExpandableArrayBuffer vectors;
+    private final ExpandableArrayBuffer payloads;
     private int payloadBytes;
 
     /**
@@ -71,12 +71,14 @@ public final class PointBatch {
      * @throws GrapeException with {@code DIMENSION_MISMATCH} if {@code dimension} is less than 1
      */
     public PointBatch(int dimension) {
+        JvmFlags.requireBufferAccess();
         if (dimension < 1) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH, "dimension must be at least 1, but was " + dimension);
         }
         this.dimension = dimension;
-        vectors.wrap(new byte[INITIAL_POINTS * dimension * Float.BYTES]);
+        this.vectors = new ExpandableArrayBuffer(INITIAL_POINTS * dimension * Float.BYTES);
+        this.payloads = new ExpandableArrayBuffer();
     }
 
     /**
@@ -132,6 +134,12 @@ public final class PointBatch {
      *     {@code BATCH_TOO_LARGE} if the batch would exceed {@link #MAX_BYTES}
      */
     public PointBatch add(long idHigh, long idLow, float[] vector, byte @Nullable [] payload) {
+        return add(idHigh, idLow, vector, payload, payload == null ? 0 : payload.length);
+    }
+
+    /** Like {@link #add(long, long, float[], byte[])}, with only the first {@code payloadLength} bytes of the payload. */
+    public PointBatch add(long idHigh, long idLow, float[] vector, byte @Nullable [] payload, int payloadLength) {
+        Objects.checkFromIndexSize(0, payloadLength, payload == null ? 0 : payload.length);
         if (vector.length != dimension) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
@@ -140,7 +148,7 @@ public final class PointBatch {
                             + " dimensions, but the batch expects " + dimension
                             + "; check that the same embedding model is used for all points");
         }
-        checkBytes(encodedLength(size + 1, dimension, (long) payloadBytes + (payload == null ? 0 : payload.length)));
+        checkBytes(encodedLength(size + 1, dimension, (long) payloadBytes + payloadLength));
         ensureCapacity();
         int offset = size * dimension * Float.BYTES;
         // Write directly to the array to avoid the buffer's bounds check on every element.
@@ -152,10 +160,9 @@ public final class PointBatch {
         idsLow[size] = idLow;
         payloadOffsets[size] = payloadBytes;
         expectedVersions[size] = ANY_VERSION;
-        if (payload != null && payload.length > 0) {
-            ensureCapacity(payloads, payloadBytes, payloadBytes + payload.length);
-            payloads.putBytes(payloadBytes, payload);
-            payloadBytes += payload.length;
+        if (payload != null && payloadLength > 0) {
+            payloads.putBytes(payloadBytes, payload, 0, payloadLength);
+            payloadBytes += payloadLength;
         }
         size++;
         return this;
@@ -198,18 +205,7 @@ public final class PointBatch {
             payloadOffsets = Arrays.copyOf(payloadOffsets, capacity);
             expectedVersions = Arrays.copyOf(expectedVersions, capacity);
         }
-        int vectorBytes = dimension * Float.BYTES;
-        ensureCapacity(vectors, size * vectorBytes, Math.multiplyExact(size + 1, vectorBytes));
-    }
-
-    private static void ensureCapacity(UnsafeBuffer buffer, int usedBytes, int requiredBytes) {
-        if (requiredBytes <= buffer.capacity()) {
-            return;
-        }
-        int capacity = (int) Math.min(Integer.MAX_VALUE - 8, Math.max(requiredBytes, buffer.capacity() * 2L));
-        byte[] newArray = new byte[capacity];
-        buffer.getBytes(0, newArray, 0, usedBytes);
-        buffer.wrap(newArray);
+        vectors.checkLimit(Math.multiplyExact(size + 1, dimension * Float.BYTES));
     }
 
     /**
@@ -337,11 +333,5 @@ public final class PointBatch {
                     "the batch needs " + bytes + " bytes of memory, but the maximum is " + MAX_BYTES
                             + "; use smaller batches");
         }
-    }
-
-    /** An application may fill a batch before it connects. */
-    private static UnsafeBuffer emptyBuffer() {
-        JvmFlags.requireBufferAccess();
-        return new UnsafeBuffer(new byte[0]);
     }
 }

@@ -1,15 +1,14 @@
 package io.grape.client.callback;
 
 import io.grape.codecs.sbe.BooleanType;
-import io.grape.codecs.sbe.GroupSizeEncodingDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.SearchReplyDecoder.HitsDecoder;
 import io.grape.platform.HotPath;
-import java.nio.ByteOrder;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An allocation-free cursor over the hits of a search, best first. It reads directly from the reply buffer, and
@@ -20,24 +19,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  *     process(hits.id(), hits.score());
  * }
  * }</pre>
- *
- * <p>A cursor passed to a callback is valid only on the polling thread, until the callback returns. Copy any values
- * that are needed later.
  */
-public final class HitCursor {
-    private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
-    private static final int ID_HIGH_OFFSET = HitsDecoder.idEncodingOffset() + PointIdDecoder.highEncodingOffset();
-    private static final int ID_LOW_OFFSET = HitsDecoder.idEncodingOffset() + PointIdDecoder.lowEncodingOffset();
-    private static final int SCORE_OFFSET = HitsDecoder.scoreEncodingOffset();
-    private static final int VERSION_OFFSET = HitsDecoder.versionEncodingOffset();
-
+public final class HitCursor extends ReplyCursor {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SearchReplyDecoder reply = new SearchReplyDecoder();
-    private DirectBuffer buffer = new UnsafeBuffer(new byte[0]);
-    private int hitOffset;
-    private int hitLength;
-    private int count;
-    private int ordinal;
+    private @Nullable HitsDecoder hits;
 
     /** Creates an empty cursor for use with {@link #wrap}. Callbacks receive a cursor from the client instead. */
     public HitCursor() {}
@@ -51,13 +37,15 @@ public final class HitCursor {
      */
     @HotPath
     public HitCursor wrap(DirectBuffer source, int offset) {
-        reply.wrapAndApplyHeader(source, offset, header);
-        buffer = source;
-        int groupOffset = reply.limit();
-        hitLength = source.getShort(groupOffset + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), ORDER) & 0xFFFF;
-        count = source.getShort(groupOffset + GroupSizeEncodingDecoder.numInGroupEncodingOffset(), ORDER) & 0xFFFF;
-        hitOffset = groupOffset + GroupSizeEncodingDecoder.ENCODED_LENGTH - hitLength;
-        ordinal = 0;
+        hits = reply.wrapAndApplyHeader(source, offset, header).hits();
+        int firstHit = reply.limit();
+        reply.limit(firstHit + hits.count() * hits.actingBlockLength());
+        for (SearchReplyDecoder.IndexesDecoder indexes = reply.indexes(); indexes.hasNext(); ) {
+            indexes.next().skipPath();
+        }
+        reply.skipSealedShards();
+        wrapPayloads(reply.limit());
+        reply.limit(firstHit);
         return this;
     }
 
@@ -68,41 +56,42 @@ public final class HitCursor {
      */
     @HotPath
     public boolean next() {
-        if (ordinal == count) {
+        if (hits == null || !hits.hasNext()) {
             return false;
         }
-        ordinal++;
-        hitOffset += hitLength;
+        nextPayload(hits.next().payloadLength());
         return true;
+    }
+
+    private HitsDecoder current() {
+        return Objects.requireNonNull(hits);
     }
 
     /** Returns the total number of hits. */
     public int count() {
-        return count;
+        return hits == null ? 0 : hits.count();
     }
 
-    /** Returns the current hit's unsigned numeric id, or the low 64 bits of its UUID. */
-    @HotPath
-    public long id() {
-        return buffer.getLong(hitOffset + ID_LOW_OFFSET, ORDER);
+    @Override
+    PointIdDecoder currentId() {
+        return current().id();
     }
 
-    /** Returns the high 64 bits of the current hit's id, which are zero for a numeric id. */
-    @HotPath
-    public long idHigh() {
-        return buffer.getLong(hitOffset + ID_HIGH_OFFSET, ORDER);
+    @Override
+    public DirectBuffer buffer() {
+        return reply.buffer();
     }
 
     /** Returns the current hit's {@linkplain io.grape.model.query.Hit#score() score}. */
     @HotPath
     public float score() {
-        return buffer.getFloat(hitOffset + SCORE_OFFSET, ORDER);
+        return current().score();
     }
 
     /** Returns the current hit's {@linkplain io.grape.model.query.Hit#version() point version}. */
     @HotPath
     public long version() {
-        return buffer.getLong(hitOffset + VERSION_OFFSET, ORDER);
+        return current().version();
     }
 
     /** Returns the id of the Raft group that served the search, or of the last to respond if there were several. */

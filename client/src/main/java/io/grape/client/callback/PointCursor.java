@@ -3,16 +3,15 @@ package io.grape.client.callback;
 import io.grape.client.bulk.PointBatch;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.BooleanType;
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.GetReplyDecoder.PointsDecoder;
-import io.grape.codecs.sbe.GroupSizeEncodingDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An allocation-free cursor over the points returned by a get. It starts before the first point, and
@@ -24,31 +23,16 @@ import org.agrona.concurrent.UnsafeBuffer;
  * vectors   total length, then dimension x float32 for each point that has a vector
  * payloads  total length, then the concatenated payloads
  * </pre>
- *
- * <p>A cursor passed to a callback is valid only on the polling thread, until the callback returns. Copy any values
- * that are needed later.
  */
-public final class PointCursor {
+public final class PointCursor extends ReplyCursor {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
-    private static final int ID_HIGH_OFFSET = PointsDecoder.idEncodingOffset() + PointIdDecoder.highEncodingOffset();
-    private static final int ID_LOW_OFFSET = PointsDecoder.idEncodingOffset() + PointIdDecoder.lowEncodingOffset();
-    private static final int VERSION_OFFSET = PointsDecoder.versionEncodingOffset();
-    private static final int PAYLOAD_LENGTH_OFFSET = PointsDecoder.payloadLengthEncodingOffset();
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final GetReplyDecoder reply = new GetReplyDecoder();
-    private DirectBuffer buffer = new UnsafeBuffer(new byte[0]);
-    private int pointOffset;
-    private int pointLength;
-
-    private int count;
-    private int ordinal;
+    private @Nullable PointsDecoder points;
     private int vectorBytes;
     private int vectorOffset;
     private int vectorsEnd;
-    private int payloadOffset;
-    private int payloadLength;
-    private int payloadsEnd;
 
     /** Creates an empty cursor for use with {@link #wrap}. Callbacks receive a cursor from the client instead. */
     public PointCursor() {}
@@ -62,22 +46,12 @@ public final class PointCursor {
      */
     @HotPath
     public PointCursor wrap(DirectBuffer source, int offset) {
-        reply.wrapAndApplyHeader(source, offset, header);
-        buffer = source;
-        int groupOffset = reply.limit();
-        pointLength =
-                source.getShort(groupOffset + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), ORDER) & 0xFFFF;
-        count = source.getShort(groupOffset + GroupSizeEncodingDecoder.numInGroupEncodingOffset(), ORDER) & 0xFFFF;
-        int firstPointOffset = groupOffset + GroupSizeEncodingDecoder.ENCODED_LENGTH;
-        pointOffset = firstPointOffset - pointLength;
-        ordinal = 0;
+        points = reply.wrapAndApplyHeader(source, offset, header).points();
         vectorBytes = 0;
-        payloadLength = 0;
-        int vectorsHeaderOffset = firstPointOffset + count * pointLength;
+        int vectorsHeaderOffset = reply.limit() + points.count() * points.actingBlockLength();
         vectorOffset = vectorsHeaderOffset + GetReplyDecoder.vectorsHeaderLength();
         vectorsEnd = vectorOffset + source.getInt(vectorsHeaderOffset, ORDER);
-        payloadOffset = vectorsEnd + GetReplyDecoder.payloadsHeaderLength();
-        payloadsEnd = payloadOffset + source.getInt(vectorsEnd, ORDER);
+        wrapPayloads(vectorsEnd);
         return this;
     }
 
@@ -89,45 +63,36 @@ public final class PointCursor {
      */
     @HotPath
     public boolean next() {
-        if (ordinal == count) {
+        if (points == null || !points.hasNext()) {
             return false;
         }
-        ordinal++;
-        pointOffset += pointLength;
+        points.next();
         vectorOffset += vectorBytes;
-        payloadOffset += payloadLength;
-        boolean hasVector =
-                buffer.getByte(pointOffset + PointsDecoder.hasVectorEncodingOffset()) == BooleanType.TRUE.value();
-        vectorBytes = hasVector ? reply.dimension() * Float.BYTES : 0;
-        payloadLength = buffer.getInt(pointOffset + PAYLOAD_LENGTH_OFFSET, ORDER);
-        if (vectorBytes > vectorsEnd - vectorOffset
-                || payloadLength < 0
-                || payloadLength > payloadsEnd - payloadOffset) {
+        vectorBytes = points.hasVector() == BooleanType.TRUE ? reply.dimension() * Float.BYTES : 0;
+        nextPayload(points.payloadLength());
+        if (vectorBytes > vectorsEnd - vectorOffset) {
             throw truncatedReply();
         }
         return true;
     }
 
-    private static GrapeException truncatedReply() {
-        return new GrapeException(
-                ErrorCode.MALFORMED_MESSAGE, "reply contains fewer vector or payload bytes than its points declare");
+    private PointsDecoder current() {
+        return Objects.requireNonNull(points);
     }
 
     /** Returns the total number of entries, including those for points that do not exist. */
     public int count() {
-        return count;
+        return points == null ? 0 : points.count();
     }
 
-    /** Returns the current point's unsigned numeric id, or the low 64 bits of its UUID. */
-    @HotPath
-    public long id() {
-        return buffer.getLong(pointOffset + ID_LOW_OFFSET, ORDER);
+    @Override
+    PointIdDecoder currentId() {
+        return current().id();
     }
 
-    /** Returns the high 64 bits of the current point's id, which are zero for a numeric id. */
-    @HotPath
-    public long idHigh() {
-        return buffer.getLong(pointOffset + ID_HIGH_OFFSET, ORDER);
+    @Override
+    public DirectBuffer buffer() {
+        return reply.buffer();
     }
 
     /**
@@ -136,7 +101,7 @@ public final class PointCursor {
      */
     @HotPath
     public long version() {
-        return buffer.getLong(pointOffset + VERSION_OFFSET, ORDER);
+        return current().version();
     }
 
     /** Returns whether the current point exists. */
@@ -154,35 +119,15 @@ public final class PointCursor {
      * Copies the current point's vector.
      *
      * @param target destination array with at least {@link #dimension} elements
-     * @return the number of elements copied; 0 if the point does not exist or has no default vector, or if vectors were not requested
+     * @return the number of elements copied; 0 if the point does not exist or lacks the vector, or if vectors were not requested
      */
     @HotPath
     public int copyVector(float[] target) {
         int dimensions = vectorBytes / Float.BYTES;
         for (int i = 0; i < dimensions; i++) {
-            target[i] = buffer.getFloat(vectorOffset + i * Float.BYTES, ORDER);
+            target[i] = reply.buffer().getFloat(vectorOffset + i * Float.BYTES, ORDER);
         }
         return dimensions;
-    }
-
-    /**
-     * Returns the length of the current point's payload in bytes, or 0 if it has none or payloads were not requested.
-     */
-    @HotPath
-    public int payloadLength() {
-        return payloadLength;
-    }
-
-    /**
-     * Copies the current point's payload.
-     *
-     * @param target destination array of at least {@link #payloadLength} bytes
-     * @return the number of bytes copied
-     */
-    @HotPath
-    public int copyPayload(byte[] target) {
-        buffer.getBytes(payloadOffset, target, 0, payloadLength);
-        return payloadLength;
     }
 
     /** Returns the id of the Raft group that served the read, or of the last to respond if there were several. */

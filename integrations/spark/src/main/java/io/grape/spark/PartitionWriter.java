@@ -1,5 +1,6 @@
 package io.grape.spark;
 
+import io.grape.common.BoundedBatch;
 import io.grape.mapping.MappingException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -43,11 +44,10 @@ final class PartitionWriter implements DataWriter<InternalRow> {
     private final TableMapping mapping;
     private final Connection connection;
     private final Destination destination;
-    private final List<Pending> batch = new ArrayList<>();
+    private final BoundedBatch<Pending> batch;
     private final Set<Object> existingKeys = new HashSet<>();
     private @Nullable List<Map<String, @Nullable Object>> sample;
     private boolean collectionExists;
-    private long batchBytes;
     private long rows;
     private long rejected;
 
@@ -56,6 +56,7 @@ final class PartitionWriter implements DataWriter<InternalRow> {
         this.options = options;
         this.partition = partition;
         this.collectionExists = collectionExists;
+        batch = new BoundedBatch<>(options.batchPoints, MAX_BATCH_BYTES);
         mapping = new TableMapping(schema, options.columns());
         connection = new Connection(options, partition);
         destination = new Destination(connection, options, mapping.columns().vectorFields());
@@ -67,11 +68,11 @@ final class PartitionWriter implements DataWriter<InternalRow> {
         Map<String, @Nullable Object> row = mapping.read(input);
         Object rowId = row.get(mapping.columns().idColumn());
         rows++;
+        Pending pending;
         try {
             PointStruct point = PointEncoder.encode(mapping.columns(), row);
             Object key = mapping.columns().shardKey(row);
-            batch.add(new Pending(point, key == null ? options.shardKey() : key, rows, rowId));
-            batchBytes += point.getSerializedSize();
+            pending = new Pending(point, key == null ? options.shardKey() : key, rows, rowId);
         } catch (MappingException invalid) {
             reject(rows, rowId, invalid.getMessage());
             return;
@@ -79,7 +80,12 @@ final class PartitionWriter implements DataWriter<InternalRow> {
         if (sample != null && sample.size() < SAMPLE_ROWS) {
             sample.add(row);
         }
-        if (batch.size() >= options.batchPoints || batchBytes >= MAX_BATCH_BYTES) {
+        int bytes = pending.point().getSerializedSize();
+        if (!batch.fits(bytes)) {
+            flush();
+        }
+        batch.add(pending, bytes);
+        if (batch.isFull()) {
             flush();
         }
     }
@@ -90,12 +96,11 @@ final class PartitionWriter implements DataWriter<InternalRow> {
             sample = null;
         }
         if (!collectionExists) {
-            destination.createFor(points(batch));
+            destination.createFor(points(batch.items()));
             collectionExists = true;
         }
-        send(batch);
+        send(batch.items());
         batch.clear();
-        batchBytes = 0;
     }
 
     /** One invalid point fails a whole request, so the request is halved until that point is alone. */
@@ -148,7 +153,7 @@ final class PartitionWriter implements DataWriter<InternalRow> {
 
     @Override
     public WriterCommitMessage commit() {
-        if (!batch.isEmpty()) {
+        if (!batch.items().isEmpty()) {
             flush();
         }
         return new Counts(rows - rejected, rejected);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts rows to the points of the gRPC API. */
 final class PointEncoder {
-    /** With the rest of its batch, a larger point could exceed the request size, which looks like back-pressure. */
+    /** A larger point could exceed the request size, which looks like back-pressure. */
     private static final int MAX_POINT_BYTES = 16 << 20;
 
     private PointEncoder() {}

@@ -45,7 +45,7 @@ class ConsoleTest {
         ApiKey.Generated reader = ApiKey.generate("reader", Role.READ, new SecureRandom());
         ApiKey.Generated scoped = ApiKey.generate("scoped", Role.READ, List.of("strict"), new SecureRandom());
         Path keys = directory.resolve("keys");
-        KeyFile.write(keys, List.of(admin.key(), writer.key(), reader.key(), scoped.key()));
+        KeyFile.write(keys, List.of(admin.key(), writer.key(), reader.key(), scoped.key()), null);
         HttpServer model = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         model.createContext("/embeddings", ConsoleTest::countVowels);
         model.start();

@@ -94,16 +94,21 @@ class HelmChartTest {
     }
 
     @Test
-    void checksRejectAnUnknownFieldAndThePodsOfRelease040() throws Exception {
+    void checksRejectAnUnknownFieldAndAnUnrestrictedPod() throws Exception {
         createRestrictedNamespace("control");
         ObjectNode misspelled =
                 (ObjectNode) Manifests.render("grape", "-n control").nodePod();
 
         assertThatThrownBy(() -> createPod("control", misspelled.put("hostNetwrk", true)))
                 .hasMessageContaining("unknown field");
-        JsonNode old = Manifests.ofRelease040().nodePod();
-        old.withArrayProperty("volumes").addObject().put("name", "data").putObject("emptyDir");
-        assertThatThrownBy(() -> createPod("control", old)).hasMessageContaining("violates PodSecurity");
+        misspelled.remove(List.of("hostNetwrk", "serviceAccountName"));
+        ObjectNode unrestricted = misspelled.put("hostNetwork", true);
+        unrestricted
+                .withArrayProperty("volumes")
+                .addObject()
+                .put("name", "data")
+                .putObject("emptyDir");
+        assertThatThrownBy(() -> createPod("control", unrestricted)).hasMessageContaining("violates PodSecurity");
     }
 
     @ParameterizedTest
@@ -235,46 +240,23 @@ class HelmChartTest {
                 .hasMessageContaining("404");
     }
 
-    /** Takes the steps in docs/how-to/backup.md#move-to-the-helm-chart. */
     @Test
-    void chartAdoptsThePodsAndVolumesOfRelease040() throws Exception {
-        kubernetes.create("/api/v1/namespaces/default/secrets", "{metadata: {name: grape}, stringData: {node.pem: x}}");
-        Manifests old = Manifests.ofRelease040();
-        ((ObjectNode) old.all("StatefulSet").getFirst().get("spec")).put("replicas", 4);
-        for (JsonNode object : old.objects()) {
-            create("default", object);
-        }
-        kubernetes.awaitState(() -> assertThat(items("default", "pods")).hasSize(4));
-        JsonNode claims = items("default", "persistentvolumeclaims");
-        String firstPod = "/api/v1/namespaces/default/pods/grape-0";
-        JsonNode uid = kubernetes.get(firstPod).at("/metadata/uid");
-        String install = "install grape " + CHART + " --take-ownership --set ";
-        assertThatThrownBy(() -> kubernetes.helm(install + "existingSecret=grape,replicas=4"))
-                .hasMessageContaining("was not created by this chart");
+    void chartRejectsAForeignStatefulSetAndSmallerVolumes() throws Exception {
+        JsonNode foreign =
+                Manifests.render("grape", "-n default").all("StatefulSet").getFirst();
+        ((ObjectNode) foreign.get("metadata")).remove("annotations");
+        create("default", foreign);
+        kubernetes.awaitState(
+                () -> assertThat(items("default", "persistentvolumeclaims")).isNotEmpty());
+        String install = "install grape " + CHART;
+        assertThatThrownBy(() -> kubernetes.helm(install)).hasMessageContaining("was not created by this chart");
 
         String statefulSets = "/apis/apps/v1/namespaces/default/statefulsets";
         kubernetes.request(statefulSets + "/grape?propagationPolicy=Orphan", "-XDELETE");
         kubernetes.awaitState(
                 () -> assertThat(kubernetes.get(statefulSets).get("items")).isEmpty());
-        assertThatThrownBy(() -> kubernetes.helm(install + "replicas=4")).hasMessageContaining("existingSecret=grape");
-        assertThatThrownBy(() -> kubernetes.helm(install + "existingSecret=grape"))
-                .hasMessageContaining("would stop the pod grape-3");
-        assertThatThrownBy(() -> kubernetes.helm(install + "existingSecret=grape,replicas=4,storage.size=1Ti"))
+        assertThatThrownBy(() -> kubernetes.helm(install + " --set storage.size=1Ti"))
                 .hasMessageContaining("has only 50Gi");
-        kubernetes.helm(install + "existingSecret=grape,replicas=4");
-
-        for (int pod = 0; pod < 4; pod++) {
-            kubernetes.request(
-                    "/api/v1/namespaces/default/pods/grape-" + pod + "/status",
-                    "-XPATCH",
-                    "-HContent-Type: application/merge-patch+json",
-                    "-d{\"status\":{\"phase\":\"Running\",\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\"}]}}");
-        }
-        // The last pod is replaced first, and never becomes ready.
-        kubernetes.awaitState(() -> assertThat(kubernetes.request("/api/v1/namespaces/default/pods/grape-3"))
-                .contains("join.key", "data-grape-3"));
-        assertThat(kubernetes.get(firstPod).at("/metadata/uid")).isEqualTo(uid);
-        assertThat(items("default", "persistentvolumeclaims")).hasSize(4).isEqualTo(claims);
     }
 
     private static void createRestrictedNamespace(String name) throws Exception {

@@ -77,7 +77,7 @@ class HelmPodsTest {
             assertThat(command("admin.key", "node list")).contains("node 3");
             assertThat(status(3, "/collections", "-H \"api-key: $(cat join.key)\""))
                     .isEqualTo("403");
-            assertThatThrownBy(() -> command("join.key", "collection count films"))
+            assertThatThrownBy(() -> command("join.key", "collection count -c films"))
                     .hasMessageContaining("FORBIDDEN");
 
             backUp(chart.backupPod(), FakeAws.WEB_IDENTITY);
@@ -92,28 +92,16 @@ class HelmPodsTest {
         }
     }
 
-    /** Both run the current code; {@code RollingUpgradeScenario} covers the change of release. */
     @Test
     @Tag("slow")
-    void podsOfTheChartContinueOnTheVolumesOfTheOldManifest() throws Exception {
+    void podsRunWithTheSecretsOfTheGuide() throws Exception {
         prepare("grape", "default");
         String guide = Files.readString(Path.of("../../docs/how-to/install.md"));
         String commands = guide.replaceFirst("(?s).*### Create the secrets.*?```sh\n(.*?)```.*", "$1");
         shell("cd " + directory + "\n" + commands.replace("grape ", grape() + " "));
-        Files.delete(secrets.resolve("join.key"));
-        startAll(Manifests.ofRelease040().nodePod());
+        startAll(Manifests.render("grape", "--namespace default --set existingSecret=grape,replicas=4,zoneSource=pod")
+                .nodePod());
         assertThat(status(3, "/collections/films", ADMIN + CREATE)).isEqualTo("200");
-
-        JsonNode spec = Manifests.render(
-                        "grape", "--namespace default --set existingSecret=grape,replicas=4,zoneSource=pod")
-                .nodePod();
-        for (int pod = PODS - 1; pod >= 0; pod--) {
-            Process old = pods.remove(pod);
-            old.destroy();
-            old.waitFor();
-            start(pod, spec);
-            awaitProbes(pod, spec);
-        }
         assertThat(request(3, "grape-api.default.svc", "/collections/films", ADMIN))
                 .isEqualTo("200");
         assertZones();

@@ -1,9 +1,6 @@
 package io.grape.integrations;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +18,6 @@ record Manifests(List<JsonNode> objects) {
     /** Runs {@code helm template} with options that are separated by spaces. */
     static Manifests render(String release, String options) throws Exception {
         return parse(Programs.run(Map.of(), ("helm template " + release + " " + CHART + " " + options).split(" ", -1)));
-    }
-
-    static Manifests ofRelease040() throws IOException {
-        return parse(Files.readString(Path.of("src/test/resources/kubernetes-0.4.0.yaml")));
     }
 
     private static Manifests parse(String yaml) {

@@ -54,7 +54,7 @@ public final class CatalogCodec {
     }
 
     /**
-     * Content that needs more than the baseline is sent as {@code [version, content]}. A leader of 0.4.0 rejects that form. It
+     * Content that needs more than the baseline is sent as {@code [version, content]}. A leader of the previous release
      * would otherwise log an option that it does not know, which only the upgraded replicas would apply.
      */
     static String requestBody(int featureVersion, JsonNode content) {

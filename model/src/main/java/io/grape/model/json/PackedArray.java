@@ -7,6 +7,8 @@ import java.nio.ByteOrder;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.function.IntFunction;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.io.ExpandableDirectBufferOutputStream;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.JsonNode;
@@ -24,6 +26,9 @@ import tools.jackson.dataformat.cbor.CBORGenerator;
 @SuppressWarnings("serial") // Jackson serializes every node as its JSON text.
 public abstract sealed class PackedArray extends ArrayNode {
     private static final int TEXT_BYTES = 4 << 10;
+
+    /** The major type in the first byte of a byte string; see RFC 8949, section 3.1. */
+    private static final int CBOR_BYTE_STRING = 2 << 5;
 
     private PackedArray(int size, IntFunction<JsonNode> element) {
         super(JsonNodeFactory.instance, view(size, element));
@@ -46,19 +51,36 @@ public abstract sealed class PackedArray extends ArrayNode {
     @Override
     public void serialize(JsonGenerator generator, SerializationContext context) {
         if (generator instanceof CBORGenerator) {
-            int length = size() * Integer.BYTES;
-            ByteBuffer bytes = scratch(context, length);
-            copyTo(bytes);
-            generator.writeBinary(bytes.array(), bytes.arrayOffset(), length);
+            writeBytes(generator, size() * Integer.BYTES);
         } else if (generator.streamWriteOutputTarget() instanceof OutputStream out
                 && generator.getPrettyPrinter() == null) {
             generator.writeStartArray();
             generator.flush();
-            writeNumbers(scratch(context, TEXT_BYTES).array(), out);
+            writeNumbers(scratch(context), out);
             generator.writeEndArray();
         } else {
             super.serialize(generator, context);
         }
+    }
+
+    private void writeBytes(JsonGenerator generator, int length) {
+        if (!(generator.streamWriteOutputTarget() instanceof ExpandableDirectBufferOutputStream out)) {
+            ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
+            copyTo(bytes);
+            generator.writeBinary(bytes.array());
+            return;
+        }
+        // A frame receives the elements directly, which saves two copies. The generator must still count one value, so
+        // it writes the length as an integer, which differs from the head of a byte string only in its major type.
+        generator.flush();
+        int head = out.offset() + out.position();
+        generator.writeNumber(length).flush();
+        int start = out.offset() + out.position();
+        MutableDirectBuffer frame = out.buffer();
+        frame.putByte(head, (byte) (frame.getByte(head) | CBOR_BYTE_STRING));
+        frame.checkLimit(start + length);
+        copyTo(ByteBuffer.wrap(frame.byteArray(), start, length).order(ByteOrder.LITTLE_ENDIAN));
+        out.wrap(frame, start + length);
     }
 
     /** Bypasses the generator, which must have been flushed. */
@@ -80,13 +102,13 @@ public abstract sealed class PackedArray extends ArrayNode {
     }
 
     /** Returns a buffer that all the vectors of one document share. */
-    private static ByteBuffer scratch(SerializationContext context, int length) {
-        if (context.getAttribute(PackedArray.class) instanceof ByteBuffer shared && shared.capacity() >= length) {
+    private static byte[] scratch(SerializationContext context) {
+        if (context.getAttribute(PackedArray.class) instanceof byte[] shared) {
             return shared;
         }
-        ByteBuffer larger = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
-        context.setAttribute(PackedArray.class, larger);
-        return larger;
+        byte[] text = new byte[TEXT_BYTES];
+        context.setAttribute(PackedArray.class, text);
+        return text;
     }
 
     abstract void copyTo(ByteBuffer target);

@@ -1,6 +1,8 @@
 package io.grape.model.json;
 
 import io.grape.model.Bm25;
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
@@ -53,11 +55,14 @@ public final class PointCodec {
                 Bm25 options = text.options();
                 yield options == null ? tree : tree.set("options", TextCodec.encodeBm25(options));
             }
+            case Vector.Document document -> throw document.rejection();
         };
     }
-    /** Decodes one vector. */
+    /** Decodes one vector, which must not be a document. */
     public static Vector decodeVector(JsonNode tree) {
-        return vector(Input.of(tree));
+        Vector vector = vector(Input.of(tree));
+        ValueRules.checkIsEmbedded(vector);
+        return vector;
     }
     /** Encodes a point's vectors: a lone default vector as a bare array, and others by name. */
     public static JsonNode encodeVectors(Map<String, Vector> vectors) {
@@ -69,18 +74,22 @@ public final class PointCodec {
         vectors.forEach((name, vector) -> tree.set(name, encodeVector(vector)));
         return tree;
     }
-    /** Decodes a point's vectors. */
+    /** Decodes a point's vectors, which must not be documents. */
     public static Map<String, Vector> decodeVectors(JsonNode tree) {
-        return vectors(Input.of(tree));
+        Map<String, Vector> vectors = vectors(Input.of(tree));
+        vectors.values().forEach(ValueRules::checkIsEmbedded);
+        return vectors;
     }
     /** Encodes {@code {id, vector, payload}}. */
     public static ObjectNode encodePoint(Point point) {
         ObjectNode tree = Trees.object("id", encodeId(point.id())).set("vector", encodeVectors(point.vectors()));
         return point.payload().isEmpty() ? tree : tree.set("payload", PackedPayload.of(point.payload()));
     }
-    /** Decodes {@code {id, vector, payload}}. */
+    /** Decodes {@code {id, vector, payload}} without documents. */
     public static Point decodePoint(JsonNode tree) {
-        return point(Input.of(tree));
+        Point point = point(Input.of(tree));
+        point.vectors().values().forEach(ValueRules::checkIsEmbedded);
+        return point;
     }
 
     static Point point(Input in) {
@@ -127,7 +136,7 @@ public final class PointCodec {
     static Vector queryVector(Input in) {
         Vector vector = vector(in);
         if (in.node().isObject()) {
-            in.takes(in.has("model") ? List.of("text", "model", "options") : List.of("indices", "values"));
+            in.takes(isText(in) ? List.of("text", "model", "options") : List.of("indices", "values"));
         }
         return vector;
     }
@@ -148,14 +157,8 @@ public final class PointCodec {
     }
 
     private static Vector uncheckedVector(Input in) {
-        if (in.has("model") || in.has("text")) {
-            if (!isBm25(in.get("model").string())) {
-                throw Documents.rejection(in);
-            }
-            Input options = in.get("options");
-            return new Vector.Text(
-                    in.get("text").string(),
-                    options.node().equals(Trees.object()) ? null : options.orNull(TextCodec::bm25));
+        if (isText(in)) {
+            return text(in);
         }
         if (in.node().isObject()) {
             int[] indices = indices(in.get("indices"));
@@ -168,6 +171,33 @@ public final class PointCodec {
             return Vector.multi(in.list(PointCodec::floats).toArray(float[][]::new));
         }
         return Vector.dense(floats(in));
+    }
+
+    static boolean isText(Input vector) {
+        return vector.has("model") || vector.has("text");
+    }
+
+    private static Vector text(Input in) {
+        String model = in.get("model").or("", Input::string);
+        Input options = in.get("options");
+        boolean hasOptions = options.isPresent() && !options.node().equals(Trees.object());
+        // Only BM25 has options, so they imply that model.
+        if (isBm25(model) || (model.isEmpty() && hasOptions)) {
+            return new Vector.Text(in.get("text").string(), hasOptions ? TextCodec.bm25(options) : null);
+        }
+        if (in.has("image") || in.has("object")) {
+            throw ModelException.badRequest("an image or object for the model " + Checks.quote(model)
+                    + " is not supported; send a text, or compute the vector in the client");
+        }
+        if (!model.isEmpty()) {
+            in.having("text", "model", "options");
+        }
+        // Qdrant Cloud takes URLs and keys here, so the values are not quoted.
+        if (hasOptions) {
+            throw ModelException.badRequest(options
+                    + " applies only to qdrant/bm25; remove it, because the node's configuration defines other models");
+        }
+        return new Vector.Document(in.get("text").string(), model);
     }
 
     private static float[] floats(Input in) {

@@ -292,7 +292,9 @@ public final class QueryCodec {
         if (!tagged.isPresent()) {
             return new Query.IdOrder();
         }
-        if (!tagged.node().isObject() || tagged.has("indices") || tagged.has("model")) {
+        // A text with options is a document, because the search of a text index has none.
+        boolean isDocument = tagged.has("model") || (tagged.node().path("text").isString() && tagged.has("options"));
+        if (!tagged.node().isObject() || tagged.has("indices") || isDocument) {
             return new Query.Nearest(PointCodec.input(tagged), null);
         }
         if (tagged.node().size() == 1 && tagged.node().path("context").isNull()) {

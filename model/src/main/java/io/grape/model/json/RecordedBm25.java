@@ -7,6 +7,7 @@ import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
+import io.grape.model.legacy.Bm25Markers;
 import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.RecordedModel;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  * is rejected. The parameters of the weights may differ, because they do not decide what matches. Thread-safe.
  */
 public final class RecordedBm25 {
-    private static final String DEFAULT_IDENTITY = identity(Bm25.DEFAULT);
+    /** Every request with a text needs the options, so they are cached by the hash of the identity. */
+    private static final AtomicReferenceArray<@Nullable Parsed> CACHE = new AtomicReferenceArray<>(32);
+
+    private record Parsed(String identity, Bm25 options) {}
 
     private RecordedBm25() {}
 
@@ -37,13 +42,17 @@ public final class RecordedBm25 {
     /** Returns the recorded options, or null if there are none. */
     public static @Nullable Bm25 of(VectorSpec spec) {
         String identity = RecordedModel.of(spec);
-        if (identity.equals(DEFAULT_IDENTITY)) {
-            return Bm25.DEFAULT;
+        if (!RecordedModel.isBm25(identity)) {
+            return null;
         }
-        return RecordedModel.isBm25(identity)
-                ? TextCodec.bm25(Input.of(Payloads.parse(
-                        identity.substring(RecordedModel.BM25.length()).getBytes(StandardCharsets.UTF_8))))
-                : null;
+        int slot = Math.floorMod(identity.hashCode(), CACHE.length());
+        Parsed parsed = CACHE.get(slot);
+        if (parsed == null || !parsed.identity().equals(identity)) {
+            byte[] json = identity.substring(RecordedModel.BM25.length()).getBytes(StandardCharsets.UTF_8);
+            parsed = new Parsed(identity, TextCodec.bm25(Input.of(Payloads.parse(json))));
+            CACHE.set(slot, parsed);
+        }
+        return parsed.options();
     }
 
     /** Returns whether the next write of a text records its options. */
@@ -54,7 +63,7 @@ public final class RecordedBm25 {
 
     /** Returns the options to record for a vector that no point has. Any other must keep the tokens that its points have. */
     public static Bm25 forEmptyVector(Bm25 given) {
-        return given.analysis(ignoringCaseOfLanguage(given.analysis()).extendedFolding(true));
+        return given.analysis(Bm25Markers.remove(given.analysis()).extendedFolding(true));
     }
 
     /** Returns the options to use for a vector; throws {@link ModelException} if the given ones conflict with its record. */
@@ -66,7 +75,7 @@ public final class RecordedBm25 {
         if (recorded == null || given == null) {
             return Objects.requireNonNullElse(given, Objects.requireNonNullElse(recorded, Bm25.DEFAULT));
         }
-        if (!isSame(column, ignoringCaseOfLanguage(given.analysis()), recorded.analysis())) {
+        if (!isSame(column, Bm25Markers.remove(given.analysis()), recorded.analysis())) {
             check(column, given, recorded);
         }
         return given.analysis(recorded.analysis());
@@ -78,16 +87,20 @@ public final class RecordedBm25 {
         for (VectorColumn column : schema.columns()) {
             Bm25 recorded = of(column.spec());
             if (recorded != null) {
-                resolved = Updates.mapPoints(
-                        resolved,
-                        point -> point.vectors().get(column.name()) instanceof Vector.Text text
-                                ? point.vector(
-                                        column.name(),
-                                        new Vector.Text(text.text(), resolve(column, text.options(), recorded)))
-                                : point);
+                resolved = Updates.mapPoints(resolved, point -> resolve(point, column, recorded));
             }
         }
         return resolved;
+    }
+
+    private static Point resolve(Point point, VectorColumn column, Bm25 recorded) {
+        if (!(point.vectors().get(column.name()) instanceof Vector.Text text)) {
+            return point;
+        }
+        Bm25 options = resolve(column, text.options(), recorded);
+        return options.equals(text.optionsOrDefault())
+                ? point
+                : point.vector(column.name(), new Vector.Text(text.text(), options));
     }
 
     /** Throws {@link ModelException} unless each text of an operation has the recorded analysis. Only before the log. */
@@ -120,8 +133,7 @@ public final class RecordedBm25 {
     }
 
     private static String describe(Bm25 options) {
-        String json = Trees.toJson(TextCodec.encode(options.analysis()));
-        return json.length() > 300 ? json.substring(0, 300) + "..." : json;
+        return Checks.abbreviate(Trees.toJson(TextCodec.encode(options.analysis())), 300);
     }
 
     private static boolean isSame(VectorColumn column, TextAnalysis given, TextAnalysis recorded) {
@@ -131,16 +143,10 @@ public final class RecordedBm25 {
     /** Extended folding only adds tokens, and lists often come from unordered sets. */
     private static TextAnalysis canonical(VectorColumn column, TextAnalysis analysis) {
         TextAnalysis effective =
-                Bm25Tokens.of(column.spec()) == Bm25Tokens.LEGACY ? ignoringCaseOfLanguage(analysis) : analysis;
+                Bm25Tokens.of(column.spec()) == Bm25Tokens.LEGACY ? Bm25Markers.remove(analysis) : analysis;
         return effective
                 .extendedFolding(false)
                 .stopwords(List.copyOf(new TreeSet<>(effective.stopwords())))
                 .stopwordLanguages(List.copyOf(new TreeSet<>(effective.stopwordLanguages())));
-    }
-
-    private static TextAnalysis ignoringCaseOfLanguage(TextAnalysis analysis) {
-        return analysis.stopwords(analysis.stopwords().stream()
-                .filter(word -> !word.equals(Bm25.LEGACY_STEMMER) && !word.equals(Bm25.LEGACY_STOPWORDS))
-                .toList());
     }
 }

@@ -127,7 +127,13 @@ public final class RequestReader {
         if (token == JsonToken.VALUE_EMBEDDED_OBJECT && shape.isPacked()) {
             return byteString(shape);
         }
-        // Setting up Jackson's tree reader would cost more than reading an id.
+        // Setting up Jackson's tree reader would cost more than reading an id, a flag or a name.
+        if (token == JsonToken.VALUE_STRING) {
+            return NODES.stringNode(parser.getString());
+        }
+        if (token.isBoolean()) {
+            return NODES.booleanNode(token == JsonToken.VALUE_TRUE);
+        }
         if (token == JsonToken.VALUE_NUMBER_INT && parser.getNumberType() == JsonParser.NumberType.INT) {
             return NODES.numberNode(parser.getIntValue());
         }

@@ -4,8 +4,8 @@ import io.grape.model.Bm25;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.TextAnalysis;
+import io.grape.model.legacy.Bm25Markers;
 import io.grape.model.rules.ValueRules;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -48,21 +48,11 @@ final class TextCodec {
         Bm25 defaults = Bm25.DEFAULT;
         TextAnalysis analysis = analysis(in, in.get("language").or(defaults.analysis(), TextCodec::bm25Language));
         String name = in.get("language").or("", Input::string);
-        if (!name.equals(name.toLowerCase(Locale.ROOT))) {
-            List<String> words = new ArrayList<>(analysis.stopwords());
-            if (!in.has("stemmer")) {
-                words.add(Bm25.LEGACY_STEMMER);
-            }
-            if (!in.has("stopwords")) {
-                words.add(Bm25.LEGACY_STOPWORDS);
-            }
-            analysis = analysis.stopwords(words);
-        }
         return ValueRules.check(new Bm25(
                 in.get("k").or(defaults.k(), Input::float64),
                 in.get("b").or(defaults.b(), Input::float64),
                 in.get("avg_len").or(defaults.averageLength(), Input::float64),
-                analysis));
+                Bm25Markers.add(analysis, name, in.has("stemmer"), in.has("stopwords"))));
     }
 
     private static TextAnalysis bm25Language(Input name) {

@@ -122,7 +122,7 @@ public final class UpdateRequests {
     /** Checks a sparse vector, a document, or a batch's list of them. */
     private static void checkVector(Input in) {
         if (in.node().isObject()) {
-            checkMembers(in, in.has("model") ? DOCUMENT : SPARSE_VECTOR, Set.of());
+            checkMembers(in, PointCodec.isText(in) ? DOCUMENT : SPARSE_VECTOR, Set.of());
         } else if (in.node().path(0).isObject()) {
             for (int i = 0; i < in.node().size(); i++) {
                 checkVector(in.element(i));

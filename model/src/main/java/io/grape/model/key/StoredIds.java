@@ -28,11 +28,13 @@ public final class StoredIds {
 
     private final ShardKey key;
     private final long prefix;
+    private final PointId keyRecord;
 
     /** Hashes the key once for all of its ids. */
     public StoredIds(ShardKey key) {
         this.key = key;
         this.prefix = sha256(key.toBytes()).getLong() & PREFIX_MASK;
+        this.keyRecord = new PointId(prefix, 0);
     }
 
     /** Returns whether the high half of a stored id is that of a key's record, not of a point. */
@@ -52,7 +54,7 @@ public final class StoredIds {
 
     /** Returns the stored id of the row that records the existence of the key. It precedes the key's points. */
     public PointId keyRecord() {
-        return new PointId(prefix, 0);
+        return keyRecord;
     }
 
     /** Returns the first stored id after the rows of this key, or 0 if no id follows them. */

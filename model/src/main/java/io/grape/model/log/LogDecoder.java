@@ -1,10 +1,10 @@
 package io.grape.model.log;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.ModelException;
 import io.grape.model.Parsers;
 import io.grape.model.json.Input;
 import io.grape.model.json.SchemaCodec;
+import io.grape.model.legacy.VersionedJson;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
@@ -16,8 +16,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import tools.jackson.databind.JsonNode;
@@ -28,8 +26,6 @@ import tools.jackson.databind.JsonNode;
  */
 public final class LogDecoder {
     private static final Parsers JSON = Parsers.json();
-
-    private static final Pattern VERSION_PREFIX = Pattern.compile("\\s*\\[\\s*(\\d{1,9})\\s*,");
 
     private LogDecoder() {}
 
@@ -45,16 +41,10 @@ public final class LogDecoder {
         return operations;
     }
 
-    /** Returns the version of JSON in the form {@code [version, content]}, or else the baseline, without parsing the content. */
-    public static int declaredVersion(String json) {
-        Matcher prefix = VERSION_PREFIX.matcher(json);
-        return prefix.lookingAt() ? Integer.parseInt(prefix.group(1)) : FeatureVersion.BASELINE;
-    }
-
     /** Parses the JSON of an entry that changes the catalog, and returns its content. */
     public static Input catalogBody(String json) {
         JsonNode tree = JSON.parse(json.getBytes(StandardCharsets.UTF_8));
-        return Input.stored(declaredVersion(json) > FeatureVersion.BASELINE ? tree.path(1) : tree);
+        return Input.stored(VersionedJson.content(json, tree));
     }
 
     /** Decodes the schema of a {@code CreateCollection} entry. */

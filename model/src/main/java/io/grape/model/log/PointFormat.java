@@ -76,6 +76,7 @@ final class PointFormat {
                         .f64(options.averageLength());
                 writeAnalysis(out, options.analysis());
             }
+            case Vector.Document document -> throw document.rejection();
         }
     }
 

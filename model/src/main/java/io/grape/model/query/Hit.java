@@ -56,8 +56,8 @@ public record Hit(
         if (vectors.get(name) instanceof Vector.Dense dense) {
             return dense.values();
         }
-        throw new IllegalStateException(
-                "hit " + id + " carries no dense vector " + Checks.quote(name) + "; request it with withVectors");
+        throw new IllegalStateException("hit " + id + " carries no dense vector " + Checks.quote(name)
+                + (vectors.containsKey(name) ? "; read that kind from vectors()" : "; request it with withVectors"));
     }
     /** Returns a copy with the given score. */
     public Hit score(float score) {

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -40,6 +41,36 @@ public sealed interface Query {
                         .toList();
             default -> List.of();
         };
+    }
+
+    /** Returns this query with each of its {@link #inputs} replaced. */
+    default Query mapInputs(UnaryOperator<VectorInput> mapper) {
+        return switch (this) {
+            case Nearest nearest -> new Nearest(mapper.apply(nearest.vector()), nearest.mmr());
+            case Recommend recommend ->
+                new Recommend(
+                        recommend.positive().stream().map(mapper).toList(),
+                        recommend.negative().stream().map(mapper).toList(),
+                        recommend.strategy(),
+                        recommend.skipsMissing());
+            case Discover discover ->
+                new Discover(mapper.apply(discover.target()), mapPairs(discover.context(), mapper));
+            case Context context -> new Context(mapPairs(context.pairs(), mapper));
+            case RelevanceFeedback query -> {
+                VectorInput target = mapper.apply(query.target());
+                List<ScoredExample> feedback = query.feedback().stream()
+                        .map(item -> new ScoredExample(mapper.apply(item.example()), item.score()))
+                        .toList();
+                yield new RelevanceFeedback(target, feedback, query.a(), query.b(), query.c());
+            }
+            default -> this;
+        };
+    }
+
+    private static List<Pair> mapPairs(List<Pair> pairs, UnaryOperator<VectorInput> mapper) {
+        return pairs.stream()
+                .map(pair -> new Pair(mapper.apply(pair.positive()), mapper.apply(pair.negative())))
+                .toList();
     }
 
     private static Stream<VectorInput> examples(List<Pair> pairs) {

@@ -88,12 +88,10 @@ public record QueryRequest(
         reject(
                 scoreThreshold != null && (query instanceof Query.IdOrder || query instanceof Query.OrderBy),
                 "score_threshold needs a query that computes scores; use a filter instead");
-        reject(
-                prefetch.stream().anyMatch(stage -> stage.offset != 0),
-                "a prefetch cannot have an offset; set it on the outermost query");
-        reject(
-                prefetch.stream().anyMatch(stage -> stage.shardKey != null),
-                "a prefetch cannot have a shard key; set it on the outermost query");
+        for (QueryRequest stage : prefetch) {
+            reject(stage.offset != 0, "a prefetch cannot have an offset; set it on the outermost query");
+            reject(stage.shardKey != null, "a prefetch cannot have a shard key; set it on the outermost query");
+        }
         Checks.range("max_sparse_dims", maxSparseDims, 0, Integer.MAX_VALUE);
         reject(exact && maxSparseDims > 0, "max_sparse_dims makes a search approximate; omit it or exact");
         if (query instanceof Query.Fusion fused && !fused.weights().isEmpty()) {
@@ -325,10 +323,11 @@ public record QueryRequest(
 
     private static int countStages(List<QueryRequest> prefetch, int depth) {
         Checks.range("prefetch depth", depth, 0, MAX_DEPTH);
-        return 1
-                + prefetch.stream()
-                        .mapToInt(stage -> countStages(stage.prefetch, depth + 1))
-                        .sum();
+        int stages = 1;
+        for (QueryRequest stage : prefetch) {
+            stages += countStages(stage.prefetch, depth + 1);
+        }
+        return stages;
     }
 
     private static void reject(boolean violated, String message) {

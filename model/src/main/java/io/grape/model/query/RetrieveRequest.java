@@ -4,6 +4,7 @@ import io.grape.model.PointId;
 import io.grape.model.key.ShardKeySelector;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,7 @@ public record RetrieveRequest(
 
     /** Returns a copy that reads only the points of the selected shard keys. */
     public RetrieveRequest shardKey(@Nullable ShardKeySelector shardKey) {
-        return new RetrieveRequest(ids, withPayload, withVectors, shardKey);
+        boolean isUnchanged = Objects.equals(shardKey, this.shardKey);
+        return isUnchanged ? this : new RetrieveRequest(ids, withPayload, withVectors, shardKey);
     }
 }

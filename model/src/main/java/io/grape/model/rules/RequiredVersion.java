@@ -131,6 +131,7 @@ public final class RequiredVersion {
             case Vector.Sparse sparse -> BASELINE;
             case Vector.Multi multi -> BASELINE;
             case Vector.Text text -> ofAnalysis(text.optionsOrDefault().analysis());
+            case Vector.Document document -> throw document.rejection();
         };
     }
 

@@ -41,8 +41,16 @@ public final class ValueRules {
                 check(text.optionsOrDefault());
                 Checks.range("length of the text to embed", text.text().length(), 0, TextAnalysis.MAX_TEXT_LENGTH);
             }
+            case Vector.Document document -> {} // The embedder checks its length.
         }
         return vector;
+    }
+
+    /** Rejects a document, which is valid only until its request is sent. */
+    public static void checkIsEmbedded(Vector vector) {
+        if (vector instanceof Vector.Document document) {
+            throw document.rejection();
+        }
     }
 
     /** Checks the parameters of BM25. */

@@ -1,6 +1,6 @@
 package io.grape.model.schema;
 
-import io.grape.codecs.Principal;
+import io.grape.common.security.Principal;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import java.nio.charset.StandardCharsets;

@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param type the type of the indexed values
  * @param analysis how a text index splits strings; the default for other types
- * @param phraseMatching whether a text index supports phrase conditions
+ * @param phraseMatching whether a text index stores the positions of its tokens, which speeds up phrase conditions
  * @param scoring whether a text index can rank points by BM25
  * @param nested the array of objects that the field is in, or null. Each object is then a document of its own: a text
  *     condition and {@code isEmpty} must hold for one of them, and a point has the BM25 score of the best.
@@ -41,7 +41,7 @@ public record PayloadIndex(
         return new PayloadIndex(type, analysis.extendedFolding(isExtended), phraseMatching, scoring, nested, options);
     }
 
-    /** Returns a copy with or without support for phrase conditions. */
+    /** Returns a copy of a text index with or without positions for phrases. A change rebuilds the index. */
     public PayloadIndex phraseMatching(boolean phraseMatching) {
         return new PayloadIndex(type, analysis, phraseMatching, scoring, nested, options);
     }

@@ -36,6 +36,9 @@ public record VectorColumn(int id, String name, VectorSpec spec) {
                 && spec.kind() == VectorSpec.Kind.SPARSE) {
             return vector;
         }
+        if (vector instanceof Vector.Document document) {
+            throw document.rejection();
+        }
         throw ModelException.badRequest(
                 owner + " has a " + vector.getClass().getSimpleName().toLowerCase(Locale.ROOT) + " vector, but "
                         + label() + " is " + spec.kind().name().toLowerCase(Locale.ROOT) + ". Check the vector name.");

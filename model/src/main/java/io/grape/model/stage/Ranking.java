@@ -67,7 +67,7 @@ public final class Ranking {
         List<T> sorted = new ArrayList<>(entries);
         sorted.sort(order);
         List<T> best = new ArrayList<>();
-        Set<Object> seen = new HashSet<>();
+        Set<Object> seen = HashSet.newHashSet(Math.min(limit, sorted.size()));
         for (int i = 0; i < sorted.size() && best.size() < limit; i++) {
             if (seen.add(identity.apply(sorted.get(i)))) {
                 best.add(sorted.get(i));

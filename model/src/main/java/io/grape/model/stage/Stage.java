@@ -7,10 +7,12 @@ import io.grape.model.filter.Filter;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.FacetRequest;
+import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A read that each group answers from its own points. */
@@ -67,28 +69,22 @@ public sealed interface Stage {
             @Nullable IdRestriction restriction,
             boolean isListing)
             implements Stage {
-        /** Creates a stage without a restriction. */
-        public Points(
-                QueryRequest request,
-                List<Map<PointId, Float>> prefetched,
-                @Nullable IdPosition from,
-                long seed,
-                @Nullable PayloadPath groupBy,
-                StageResult.@Nullable Statistics statistics,
-                @Nullable Grouping grouping) {
-            this(request, prefetched, from, seed, groupBy, statistics, grouping, null, false);
-        }
-
         /** Ranks all points. */
         public static Points of(QueryRequest request) {
-            return new Points(request, List.of(), null, 0, null, null, null);
+            return new Points(request, List.of(), null, 0, null, null, null, null, false);
         }
 
         /** Ranks only the given points. */
         public static Points among(List<PointId> ids, QueryRequest request) {
             Map<PointId, Float> scores = new LinkedHashMap<>();
             ids.forEach(id -> scores.put(id, 0f));
-            return new Points(request, List.of(scores), null, 0, null, null, null);
+            return new Points(request, List.of(scores), null, 0, null, null, null, null, false);
+        }
+
+        /** Returns the application's ids that the stage retrieves, or null if it is not a retrieval. */
+        public @Nullable Set<PointId> listedIds() {
+            boolean isRetrieval = request.query() instanceof Query.IdOrder && prefetched.size() == 1;
+            return isRetrieval ? prefetched.getFirst().keySet() : null;
         }
 
         /** Returns a copy that reads up to {@code limit} points from the given position on. */
@@ -108,11 +104,6 @@ public sealed interface Stage {
         /** Returns a copy with the statistics of the whole collection. */
         public Points statistics(StageResult.Statistics total) {
             return new Points(request, prefetched, from, seed, groupBy, total, grouping, restriction, isListing);
-        }
-
-        /** Returns a copy with the given restriction. */
-        public Points restriction(@Nullable IdRestriction ids) {
-            return new Points(request, prefetched, from, seed, groupBy, statistics, grouping, ids, isListing);
         }
 
         @Override

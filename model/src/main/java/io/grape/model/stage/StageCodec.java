@@ -9,6 +9,7 @@ import io.grape.model.Payloads;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.FilterCodec;
+import io.grape.model.json.Input;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.QueryCodec;
 import io.grape.model.json.ReadCodec;
@@ -16,9 +17,11 @@ import io.grape.model.json.Trees;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -73,7 +76,10 @@ public final class StageCodec {
     }
 
     private static void encodePoints(Stage.Points stage, ObjectNode node) {
-        node.set("request", QueryCodec.encode(stage.request())).put("seed", stage.seed());
+        node.set("request", QueryCodec.encode(stage.request()));
+        if (stage.seed() != 0) {
+            node.put("seed", stage.seed());
+        }
         for (Map<PointId, Float> scores : stage.prefetched()) {
             ByteBuffer bytes =
                     ByteBuffer.allocate(scores.size() * SCORED_ID_BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -114,7 +120,7 @@ public final class StageCodec {
         JsonNode stages = Trees.fromCbor(body);
         Checks.range("number of stages", stages.isArray() ? stages.size() : 0, 1, Stage.MAX_PER_REQUEST);
         try {
-            return stages.valueStream().map(StageCodec::decodeStage).toList();
+            return decodeAll(stages, StageCodec::decodeStage);
         } catch (JacksonException cause) {
             throw ModelException.malformed("a stage is malformed: " + cause.getOriginalMessage());
         }
@@ -126,10 +132,7 @@ public final class StageCodec {
             case "points" ->
                 new Stage.Points(
                         QueryCodec.decode(node.required("request")),
-                        node.path("prefetched")
-                                .valueStream()
-                                .map(StageCodec::decodeScores)
-                                .toList(),
+                        decodeAll(node.path("prefetched"), StageCodec::decodeScores),
                         node.hasNonNull("from")
                                 ? new IdPosition(PointCodec.decodeId(node.get("from")), fromPrefix(node))
                                 : null,
@@ -153,11 +156,21 @@ public final class StageCodec {
             case "facet" ->
                 new Stage.Facet(
                         ReadCodec.decodeFacet(node.required("request")),
-                        node.hasNonNull("after") ? StageResultCodec.decodeKey(node.get("after")) : null);
+                        node.hasNonNull("after") ? decodeKey(node.get("after")) : null);
             default ->
                 throw ModelException.malformed("stage is " + Checks.quote(kind)
                         + ", but must be points, keys, count, indexed_points or facet");
         };
+    }
+
+    private static <T> List<T> decodeAll(JsonNode array, Function<JsonNode, T> decoder) {
+        List<T> values = new ArrayList<>(array.size());
+        array.forEach(element -> values.add(decoder.apply(element)));
+        return values;
+    }
+
+    private static Object decodeKey(JsonNode node) {
+        return Input.of(node).key();
     }
 
     private static long fromPrefix(JsonNode stage) {
@@ -178,7 +191,7 @@ public final class StageCodec {
         return new Grouping(
                 node.required("limit").intValue(),
                 node.required("size").intValue(),
-                node.path("keys").valueStream().map(StageResultCodec::decodeKey).toList());
+                decodeAll(node.path("keys"), StageCodec::decodeKey));
     }
 
     private static Map<PointId, Float> decodeScores(JsonNode node) {

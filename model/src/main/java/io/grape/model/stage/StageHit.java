@@ -39,6 +39,16 @@ public record StageHit(
         @Nullable KeyedId keyedId) {
     private static final int OBJECT_BYTES = 64;
 
+    /** Adds to vectors that start as {@code Map.of()}. Most hits have one, and {@link Hit} need not copy such a map. */
+    public static Map<String, Vector> with(Map<String, Vector> vectors, String name, Vector vector) {
+        if (vectors.isEmpty()) {
+            return Map.of(name, vector);
+        }
+        Map<String, Vector> extended = vectors instanceof HashMap ? vectors : new HashMap<>(vectors);
+        extended.put(name, vector);
+        return extended;
+    }
+
     /** Returns the id that the application gave the point. */
     public PointId pointId() {
         return keyedId == null ? id : keyedId.id();
@@ -61,8 +71,11 @@ public record StageHit(
 
     /** Like {@link #toHit(VectorSelector)}, with the point's scores in the prefetches. */
     public Hit toHit(VectorSelector selector, List<Optional<PrefetchScore>> prefetch) {
-        Map<String, Vector> selected = new HashMap<>(vectors);
-        selected.keySet().removeIf(name -> !selector.includes(name));
+        Map<String, Vector> selected = vectors;
+        if (!vectors.isEmpty() && !selector.all()) {
+            selected = new HashMap<>(vectors);
+            selected.keySet().removeIf(name -> !selector.includes(name));
+        }
         ShardKey key = keyedId == null ? null : keyedId.key();
         return new Hit(pointId(), version, score, Payloads.lazy(payload), selected, orderValue, key, prefetch);
     }
@@ -76,20 +89,24 @@ public record StageHit(
         for (Object key : groupKeys) {
             bytes += OBJECT_BYTES + key.toString().length();
         }
-        for (Vector vector : vectors.values()) {
-            bytes += sizeBytes(vector);
+        for (Map.Entry<String, Vector> vector : vectors.entrySet()) {
+            bytes += sizeBytes(vector.getValue());
         }
         return bytes;
     }
 
     /** Returns the approximate size of a vector in memory. */
     public static long sizeBytes(Vector vector) {
-        return OBJECT_BYTES
-                + switch (vector) {
-                    case Vector.Dense dense -> (long) Float.BYTES * dense.values().length;
-                    case Vector.Sparse sparse -> 2L * Float.BYTES * sparse.values().length;
-                    case Vector.Multi multi -> ((long) Float.BYTES * multi.dimension() + 16) * multi.rows().length;
-                    case Vector.Text text -> text.text().length();
-                };
+        return OBJECT_BYTES + componentBytes(vector);
+    }
+
+    static long componentBytes(Vector vector) {
+        return switch (vector) {
+            case Vector.Dense dense -> (long) Float.BYTES * dense.values().length;
+            case Vector.Sparse sparse -> 2L * Float.BYTES * sparse.values().length;
+            case Vector.Multi multi -> ((long) Float.BYTES * multi.dimension() + 16) * multi.rows().length;
+            case Vector.Text text -> text.text().length();
+            case Vector.Document document -> throw document.rejection();
+        };
     }
 }

@@ -11,26 +11,35 @@ import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.query.FacetCount;
 import io.grape.model.schema.Metric;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.io.ExpandableDirectBufferOutputStream;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BinaryNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.dataformat.cbor.CBORMapper;
 
 /** Converts the body of a {@code QueryReply} to and from CBOR. See docs/design/transport.md#message-bodies for the format. */
 public final class StageResultCodec {
-    private static final CBORMapper CBOR = new CBORMapper();
+    private static final CBORMapper CBOR = CBORMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
     private StageResultCodec() {}
 
-    /** Writes results one hit at a time, so that a large reply is not held in memory as a tree. */
-    public static void encode(List<StageResult> results, OutputStream target) {
+    /** Writes results one hit at a time, so that a large reply is not held in memory as a tree. Returns their length. */
+    public static int encode(List<StageResult> results, ExpandableArrayBuffer frame, int offset) {
+        var target = new ExpandableDirectBufferOutputStream(frame, offset);
         try (JsonGenerator out = CBOR.createGenerator(target)) {
             out.writeStartArray();
             for (StageResult result : results) {
@@ -55,6 +64,7 @@ public final class StageResultCodec {
             }
             out.writeEndArray();
         }
+        return target.offset() + target.position() - offset;
     }
 
     private static void writePoints(StageResult.Points points, JsonGenerator out) {
@@ -84,7 +94,9 @@ public final class StageResultCodec {
                 .writeString(plan.strategy())
                 .writeBoolean(plan.exact())
                 .writeNumber(plan.estimatedMatches())
-                .writePOJO(plan.indexes())
+                .writeStartArray();
+        plan.indexes().forEach(out::writeString);
+        out.writeEndArray()
                 .writeNumber(plan.ef())
                 .writeNumber(plan.scanned())
                 .writeNumber(plan.visited())
@@ -104,86 +116,141 @@ public final class StageResultCodec {
      * @throws GrapeException with {@code MALFORMED_MESSAGE} if the body is invalid
      */
     public static List<StageResult> decode(ByteBuffer body, int stages) {
-        try {
-            JsonNode results = CBOR.readTree(body.array(), body.arrayOffset() + body.position(), body.remaining());
+        try (JsonParser in = CBOR.createParser(body.array(), body.arrayOffset() + body.position(), body.remaining())) {
+            List<StageResult> results = readList(next(in), StageResultCodec::readResult);
             Checks.range("number of results", results.size(), stages, stages);
-            return results.valueStream().map(StageResultCodec::decodeResult).toList();
+            return results;
         } catch (RuntimeException cause) {
             throw new GrapeException(ErrorCode.MALFORMED_MESSAGE, "cannot decode reply: " + cause, cause);
         }
     }
 
-    private static StageResult decodeResult(JsonNode node) {
-        return switch (node.required(0).stringValue()) {
-            case "points" ->
-                new StageResult.Points(
-                        node.required(1)
-                                .valueStream()
-                                .map(StageResultCodec::decodeHit)
-                                .toList(),
-                        Metric.valueOf(node.required(2).stringValue()),
-                        node.hasNonNull(3)
-                                ? new IdPosition(
-                                        PointCodec.decodeId(node.get(3)),
-                                        node.has(5) ? node.get(5).longValue() : 0)
-                                : null,
-                        decodePlan(node.required(4)),
-                        node.has(6) ? node.get(6).intValue() : 0);
-            case "count" -> new StageResult.Count(node.required(1).longValue());
-            case "keys" ->
-                new StageResult.Keys(
-                        node.required(2)
-                                .valueStream()
-                                .map(JsonNode::binaryValue)
-                                .map(key -> ShardKey.fromBytes(key, 0, key.length))
-                                .toList(),
-                        node.hasNonNull(1) ? node.get(1).longValue() : null);
-            case "statistics" -> decodeStatistics(node.required(1));
-            case "facet" ->
-                new StageResult.Facet(
-                        node.required(2)
-                                .valueStream()
-                                .map(count -> new FacetCount(
-                                        decodeKey(count.required(0)),
-                                        count.required(1).longValue()))
-                                .toList(),
-                        node.required(1).booleanValue());
-            default -> throw new IllegalArgumentException("unknown result " + node.get(0));
-        };
-    }
-
-    private static StageHit decodeHit(JsonNode node) {
-        Map<String, Vector> vectors = new HashMap<>();
-        node.required(6).forEachEntry((name, vector) -> vectors.put(name, PointCodec.decodeVector(vector)));
-        List<Object> keys = new ArrayList<>();
-        byte[] keyedId = node.path(7).isBinary() ? node.get(7).binaryValue() : null;
-        for (int i = keyedId == null ? 7 : 8; i < node.size(); i++) {
-            keys.add(decodeKey(node.get(i)));
+    /** Like every reader here, starts at the first token of its value and stops at the last. */
+    private static StageResult readResult(JsonParser in) {
+        String kind = first(in).getString();
+        if (kind.equals("points")) {
+            return readPoints(in);
         }
-        return new StageHit(
-                new PointId(node.required(0).longValue(), node.required(1).longValue()),
-                node.required(2).longValue(),
-                node.required(3).numberValue().floatValue(),
-                node.hasNonNull(4) ? Input.of(node.get(4)).exactNumber() : null,
-                node.required(5).binaryValue(),
-                vectors,
-                keys,
-                keyedId == null ? null : KeyedId.fromBytes(keyedId, 0, keyedId.length));
+        StageResult result = switch (kind) {
+            case "count" -> new StageResult.Count(next(in).getLongValue());
+            case "keys" -> {
+                Long nextPrefix = next(in).hasToken(JsonToken.VALUE_NULL) ? null : in.getLongValue();
+                yield new StageResult.Keys(readList(next(in), StageResultCodec::readShardKey), nextPrefix);
+            }
+            case "statistics" -> decodeStatistics(next(in).readValueAsTree());
+            case "facet" -> {
+                boolean hasMore = next(in).getBooleanValue();
+                yield new StageResult.Facet(readList(next(in), StageResultCodec::readFacetCount), hasMore);
+            }
+            default -> throw new IllegalArgumentException("unknown result " + Checks.quote(kind));
+        };
+        return end(in, result);
     }
 
-    private static StagePlan decodePlan(JsonNode node) {
-        return new StagePlan(
-                node.required(0).stringValue(),
-                node.required(1).booleanValue(),
-                node.required(2).longValue(),
-                node.required(3).valueStream().map(JsonNode::stringValue).toList(),
-                node.required(4).intValue(),
-                node.required(5).longValue(),
-                node.required(6).longValue());
+    private static StageResult readPoints(JsonParser in) {
+        List<StageHit> hits = readList(next(in), StageResultCodec::readHit);
+        Metric metric = Metric.valueOf(next(in).getString());
+        PointId nextId = next(in).hasToken(JsonToken.VALUE_NULL) ? null : PointCodec.decodeId(in.readValueAsTree());
+        StagePlan plan = readPlan(next(in));
+        List<Long> optional = readRest(in, JsonParser::getLongValue);
+        IdPosition next = nextId == null ? null : new IdPosition(nextId, optional.isEmpty() ? 0 : optional.get(0));
+        int skipped = optional.size() > 1 ? Math.toIntExact(optional.get(1)) : 0;
+        return new StageResult.Points(hits, metric, next, plan, skipped);
     }
 
-    static Object decodeKey(JsonNode node) {
-        return Input.of(node).key();
+    private static StageHit readHit(JsonParser in) {
+        PointId id = new PointId(first(in).getLongValue(), next(in).getLongValue());
+        long version = next(in).getLongValue();
+        float score = next(in).getFloatValue();
+        Number orderValue = next(in).hasToken(JsonToken.VALUE_NULL)
+                ? null
+                : Input.of(in.readValueAsTree()).exactNumber();
+        byte[] payload = next(in).getBinaryValue();
+        Map<String, Vector> vectors = readVectors(next(in));
+        KeyedId keyedId = null;
+        List<Object> groupKeys = new ArrayList<>();
+        while (!next(in).hasToken(JsonToken.END_ARRAY)) {
+            if (in.hasToken(JsonToken.VALUE_EMBEDDED_OBJECT)) {
+                keyedId = KeyedId.fromBytes(in.getBinaryValue(), 0, in.getBinaryValue().length);
+            } else {
+                groupKeys.add(readKey(in));
+            }
+        }
+        return new StageHit(id, version, score, orderValue, payload, vectors, groupKeys, keyedId);
+    }
+
+    private static Map<String, Vector> readVectors(JsonParser in) {
+        require(in, JsonToken.START_OBJECT);
+        Map<String, Vector> vectors = Map.of();
+        for (String name = in.nextName(); name != null; name = in.nextName()) {
+            boolean isDense = next(in).hasToken(JsonToken.VALUE_EMBEDDED_OBJECT);
+            JsonNode vector = isDense ? BinaryNode.valueOf(in.getBinaryValue()) : in.readValueAsTree();
+            vectors = StageHit.with(vectors, name, PointCodec.decodeVector(vector));
+        }
+        return vectors;
+    }
+
+    private static StagePlan readPlan(JsonParser in) {
+        StagePlan plan = new StagePlan(
+                first(in).getString(),
+                next(in).getBooleanValue(),
+                next(in).getLongValue(),
+                readList(next(in), JsonParser::getString),
+                next(in).getIntValue(),
+                next(in).getLongValue(),
+                next(in).getLongValue());
+        return end(in, plan);
+    }
+
+    private static FacetCount readFacetCount(JsonParser in) {
+        return end(in, new FacetCount(readKey(first(in)), next(in).getLongValue()));
+    }
+
+    private static ShardKey readShardKey(JsonParser in) {
+        return ShardKey.fromBytes(in.getBinaryValue(), 0, in.getBinaryValue().length);
+    }
+
+    private static Object readKey(JsonParser in) {
+        return in.hasToken(JsonToken.VALUE_STRING)
+                ? in.getString()
+                : Input.of(in.readValueAsTree()).key();
+    }
+
+    private static <T> List<T> readList(JsonParser in, Function<JsonParser, T> reader) {
+        require(in, JsonToken.START_ARRAY);
+        return readRest(in, reader);
+    }
+
+    /** Reads the remaining elements of an array. */
+    private static <T> List<T> readRest(JsonParser in, Function<JsonParser, T> reader) {
+        List<T> values = new ArrayList<>();
+        while (!next(in).hasToken(JsonToken.END_ARRAY)) {
+            values.add(reader.apply(in));
+        }
+        return values;
+    }
+
+    /** Moves from the start of an array to its first element. */
+    private static JsonParser first(JsonParser in) {
+        require(in, JsonToken.START_ARRAY);
+        return next(in);
+    }
+
+    private static JsonParser next(JsonParser in) {
+        Objects.requireNonNull(in.nextToken(), "the body ends early");
+        return in;
+    }
+
+    /** Moves from the last element of an array to its end, and returns the value that the array held. */
+    private static <T> T end(JsonParser in, T value) {
+        require(next(in), JsonToken.END_ARRAY);
+        return value;
+    }
+
+    private static void require(JsonParser in, JsonToken token) {
+        if (!in.hasToken(token)) {
+            throw new IllegalArgumentException("expected " + token + ", but found " + in.currentToken());
+        }
     }
 
     static JsonNode encodeStatistics(StageResult.Statistics statistics) {

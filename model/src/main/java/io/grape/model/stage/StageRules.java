@@ -43,6 +43,7 @@ public final class StageRules {
         request.prefetch().forEach(StageRules::checkQuery);
         for (VectorInput input : request.query().inputs()) {
             if (input instanceof Vector vector) {
+                ValueRules.checkIsEmbedded(vector);
                 ValueRules.check(vector);
             }
         }

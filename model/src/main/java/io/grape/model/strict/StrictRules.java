@@ -254,7 +254,8 @@ public final class StrictRules {
         checkFilterSize(filter);
     }
 
-    private void checkFilterSize(Filter filter) {
+    /** Checks the number of conditions in a filter, and the length of their lists. */
+    public void checkFilterSize(Filter filter) {
         mode.check(Limit.FILTER_MAX_CONDITIONS, "the number of filter conditions", conditions(filter));
         mode.check(Limit.CONDITION_MAX_SIZE, "the size of a condition", longestList(filter));
     }

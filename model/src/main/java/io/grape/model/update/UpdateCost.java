@@ -102,11 +102,7 @@ public final class UpdateCost {
 
     private void add(Update operation) {
         Filter selector = Updates.filter(operation);
-        Filter filter = switch (operation) {
-            case Update.Upsert upsert -> upsert.condition();
-            case Update.UpdateVectors vectors -> vectors.condition();
-            default -> selector;
-        };
+        Filter filter = Updates.filterOrCondition(operation);
         conditions = 0;
         long scans = 0;
         if (filter != null) {

@@ -108,6 +108,15 @@ public final class Updates {
                 : null;
     }
 
+    /** Returns the filter that selects an operation's points, or the condition on its listed points, or null. */
+    static @Nullable Filter filterOrCondition(Update update) {
+        return switch (unwrapped(update)) {
+            case Update.Upsert upsert -> upsert.condition();
+            case Update.UpdateVectors vectors -> vectors.condition();
+            default -> filter(update);
+        };
+    }
+
     /** Returns the points of an upsert or vector update; empty for other operations. */
     public static List<Point> points(Update update) {
         return switch (unwrapped(update)) {
@@ -182,10 +191,7 @@ public final class Updates {
 
     private static void checkNorms(String owner, float[]... rows) {
         for (float[] row : rows) {
-            double squaredNorm = 0;
-            for (float value : row) {
-                squaredNorm += (double) value * value;
-            }
+            double squaredNorm = squaredNorm(row);
             if (squaredNorm > MAX_NORM * MAX_NORM) {
                 throw new ModelException(
                         ErrorCode.NOT_FINITE,
@@ -193,6 +199,15 @@ public final class Updates {
                                 + "; scale it down");
             }
         }
+    }
+
+    /** Returns the sum of the squares of a vector's components. */
+    public static double squaredNorm(float[] vector) {
+        double sum = 0;
+        for (float component : vector) {
+            sum += (double) component * component;
+        }
+        return sum;
     }
 
     /**

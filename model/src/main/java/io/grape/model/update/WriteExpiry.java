@@ -86,9 +86,7 @@ public final class WriteExpiry {
                 problem = element.isNumber() ? "is a number, not a datetime" : "is not a datetime";
             }
             if (problem != null) {
-                String json = element.toString();
-                String shown =
-                        json.length() > MAX_SHOWN_CHARACTERS ? json.substring(0, MAX_SHOWN_CHARACTERS) + "..." : json;
+                String shown = Checks.abbreviate(element.toString(), MAX_SHOWN_CHARACTERS);
                 throw ModelException.badRequest(
                         "the value " + shown + " of the expiry field " + Checks.quote(field.toString()) + " " + problem
                                 + "; write RFC 3339, as in \"2027-05-17T09:30:00Z\", or null for a point that never expires");

@@ -51,11 +51,7 @@ public final class WriteFilters {
      *     schema, so that an earlier attempt of the same write may have passed
      */
     public static void check(Update update, CollectionSchema schema, @Nullable Analyzer analyzer) {
-        Filter filter = switch (Updates.unwrapped(update)) {
-            case Update.Upsert upsert -> upsert.condition();
-            case Update.UpdateVectors vectors -> vectors.condition();
-            default -> Updates.filter(update);
-        };
+        Filter filter = Updates.filterOrCondition(update);
         if (filter != null) {
             new WriteFilters(schema, analyzer).visit(filter, List.of(), false);
         }

@@ -7,8 +7,10 @@ import io.grape.codecs.FeatureVersion;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.TextAnalysis;
+import io.grape.model.Vector;
 import io.grape.model.filter.Field;
 import io.grape.model.filter.Filter;
+import io.grape.model.legacy.VersionedJson;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.rules.RequiredVersion;
 import io.grape.model.schema.AliasAction;
@@ -85,7 +87,7 @@ class RequiredVersionTest {
         String declaring = CatalogCodec.requestBody(next, SchemaCodec.encode(schema));
 
         assertThat(CatalogCodec.encodeSchema(schema)).isEqualTo(Trees.toJson(SchemaCodec.encode(schema)));
-        assertThat(LogDecoder.declaredVersion(declaring)).isEqualTo(next);
+        assertThat(VersionedJson.declaredVersion(declaring)).isEqualTo(next);
         assertThat(LogDecoder.schema(LogDecoder.catalogBody(declaring))).isEqualTo(schema);
         // Release 0.4.0 passes the whole body to these decoders.
         assertThatThrownBy(() -> LogDecoder.schema(Input.stored(Trees.fromJson(declaring))))
@@ -97,7 +99,8 @@ class RequiredVersionTest {
 
     private static Set<String> loggedContent() {
         Set<String> names = new TreeSet<>(namedContent().keySet());
-        Set<Class<?>> visited = new HashSet<>();
+        // DocumentsTest shows that an entry cannot hold a document.
+        Set<Class<?>> visited = new HashSet<>(Set.of(Vector.Document.class));
         Stream.of(Update.class, SchemaChange.class, AliasAction.class, CollectionDefinition.class)
                 .forEach(root -> addContent(root, visited, names));
         return names;

@@ -2,8 +2,10 @@ package io.grape.model.json;
 
 import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.model.ModelException;
+import io.grape.model.embedding.Documents;
 import io.grape.model.filter.Filter;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.log.UpdateBatches;
@@ -91,7 +93,19 @@ record Syntax<T>(Function<JsonNode, T> decoder, Function<T, JsonNode> encoder) {
         } catch (RuntimeException bug) {
             throw new AssertionError(input, bug);
         }
-        assertThat(decoder.apply(encoder.apply(value))).as(input).isEqualTo(value);
+        if (hasDocument(value)) {
+            assertThatThrownBy(() -> encoder.apply(value)).as(input).hasMessageContaining("cannot be embedded here");
+        } else {
+            assertThat(decoder.apply(encoder.apply(value))).as(input).isEqualTo(value);
+        }
+    }
+
+    private static boolean hasDocument(Object value) {
+        return switch (value) {
+            case QueryRequest request -> !Documents.inQueries(List.of(request)).isEmpty();
+            case Update update -> !Documents.inUpdates(List.of(update)).isEmpty();
+            default -> false;
+        };
     }
 
     private static JsonNode mutate(JsonNode node, Random random) {

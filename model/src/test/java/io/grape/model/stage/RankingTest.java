@@ -46,7 +46,10 @@ class RankingTest {
         Map<List<Long>, Integer> counts = new HashMap<>();
         for (int seed = 0; seed < 6000; seed++) {
             counts.merge(
-                    rank(new Stage.Points(QueryRequest.sample(), List.of(), null, seed, null, null, null), Metric.DOT),
+                    rank(
+                            new Stage.Points(
+                                    QueryRequest.sample(), List.of(), null, seed, null, null, null, null, false),
+                            Metric.DOT),
                     1,
                     Integer::sum);
         }

@@ -10,6 +10,8 @@ import io.grape.model.Payloads;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
+import io.grape.model.json.PointCodec;
+import io.grape.model.json.Trees;
 import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.ShardKeySelector;
@@ -18,16 +20,19 @@ import io.grape.model.query.FacetRequest;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StageCodecTest {
     private static final PointId UUID_ID = PointId.of(new UUID(-1, 5));
@@ -54,7 +59,9 @@ class StageCodecTest {
                     -7,
                     PayloadPath.parse("a[].b"),
                     null,
-                    new Grouping(2, 3, List.of("a", 7L))),
+                    new Grouping(2, 3, List.of("a", 7L)),
+                    null,
+                    false),
             new Stage.Count(Filter.field("year").lt(5)),
             new Stage.Count(Filter.all()),
             new Stage.IndexedPoints(Filter.field("a[].b").path()),
@@ -90,9 +97,37 @@ class StageCodecTest {
                     List.of(new FacetCount(true, 1), new FacetCount(2L, 3), new FacetCount("x", 4)), true));
 
     private static byte[] encodedResults() {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        StageResultCodec.encode(RESULTS, out);
-        return out.toByteArray();
+        return encode(RESULTS);
+    }
+
+    private static byte[] encode(List<StageResult> results) {
+        int offset = 7;
+        ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
+        int length = StageResultCodec.encode(results, frame, offset);
+        return Arrays.copyOfRange(frame.byteArray(), offset, offset + length);
+    }
+
+    /** The dimensions are on both sides of each length at which the head of a byte string grows. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5, 6, 63, 64, 16_383, 16_384})
+    void vectorInAReplyHasTheBytesThatTheLibraryWrites(int dimension) {
+        float[] values = new float[dimension];
+        SplittableRandom random = new SplittableRandom(dimension);
+        for (int i = 0; i < dimension; i++) {
+            values[i] = random.nextFloat();
+        }
+        for (Vector vector : List.of(Vector.dense(values), Vector.multi(values, values))) {
+            StageHit hit = new StageHit(UUID_ID, 1, 0, null, new byte[0], Map.of("v", vector), List.of(), null);
+            List<StageResult> results = List.of(new StageResult.Points(List.of(hit, hit), Metric.DOT, null, PLAN));
+
+            byte[] body = encode(results);
+
+            assertThat(HexFormat.of().formatHex(body))
+                    .contains(HexFormat.of().formatHex(Trees.toCbor(PointCodec.encodeVector(vector))));
+            assertThat(StageResultCodec.decode(ByteBuffer.wrap(body), 1))
+                    .usingRecursiveComparison()
+                    .isEqualTo(results);
+        }
     }
 
     @Test
@@ -108,6 +143,14 @@ class StageCodecTest {
         assertThat(StageResultCodec.decode(ByteBuffer.wrap(encodedResults()), RESULTS.size()))
                 .usingRecursiveComparison()
                 .isEqualTo(RESULTS);
+    }
+
+    @Test
+    void hitTellsAVectorOfAnotherKindFromOneThatWasNotSelected() {
+        var hit = HIT.toHit(VectorSelector.of("s"));
+
+        assertThatThrownBy(() -> hit.vector("s")).hasMessageContaining("vectors()");
+        assertThatThrownBy(() -> hit.vector("m")).hasMessageContaining("withVectors");
     }
 
     @Test

@@ -2,22 +2,17 @@ package io.grape.cli;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** An argument of the form {@code NAME=VALUE}. The name may contain {@code =} between double quotes, as paths do. */
 record Assignment(String name, String value) {
     private static final Pattern SYNTAX = Pattern.compile("((?:[^=\"]++|\"[^\"]*+\")*+)=(.+)", Pattern.DOTALL);
 
-    /** Parses an assignment. */
-    static final class Converter implements ITypeConverter<Assignment> {
-        @Override
-        public Assignment convert(String text) {
-            Matcher parts = SYNTAX.matcher(text);
-            if (!parts.matches()) {
-                throw new TypeConversionException("expected a name, '=' and a value, but got '" + text + "'");
-            }
-            return new Assignment(parts.group(1), parts.group(2));
+    static Assignment parse(String text) {
+        Matcher parts = SYNTAX.matcher(text);
+        if (!parts.matches()) {
+            throw new TypeConversionException("expected a name, '=' and a value, but got '" + text + "'");
         }
+        return new Assignment(parts.group(1), parts.group(2));
     }
 }

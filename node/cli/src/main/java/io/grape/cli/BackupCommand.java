@@ -26,7 +26,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** {@code grape backup}: creates, lists, verifies, prunes and restores backups of a running cluster. */
-@Command(name = "backup", description = "Backs up and restores a running cluster.")
+@Command(
+        name = "backup",
+        description = "Backs up and restores a running cluster.",
+        footer = "  grape backup create /backup/grape")
 final class BackupCommand extends BaseCommand implements Runnable {
     /** The arguments that all subcommands share. */
     static final class Location {
@@ -76,7 +79,8 @@ final class BackupCommand extends BaseCommand implements Runnable {
             description = {
                 "Backs up every collection.",
                 "Includes all writes acknowledged before it starts, and shares unchanged data with the last backup."
-            })
+            },
+            footer = {"  grape backup create /backup/grape", "  grape backup create s3://my-bucket/grape"})
     void create(
             @Mixin Location location,
             @Mixin ClientOptions options,
@@ -93,14 +97,16 @@ final class BackupCommand extends BaseCommand implements Runnable {
         }
     }
 
-    @Command(description = "Lists the backups, oldest first.")
+    @Command(description = "Lists the backups, oldest first.", footer = "  grape backup list /backup/grape --json")
     void list(@Mixin Location location, @Mixin ResultPrinter printer) {
         try (BackupRepository repository = location.open()) {
             print(printer, repository.list());
         }
     }
 
-    @Command(description = "Verifies the checksum of every point. Exits with 1 if a backup is corrupt.")
+    @Command(
+            description = "Verifies the checksum of every point. Exits with 1 if a backup is corrupt.",
+            footer = "  grape backup verify /backup/grape")
     int verify(
             @Mixin Location location,
             @Mixin ResultPrinter printer,
@@ -115,7 +121,9 @@ final class BackupCommand extends BaseCommand implements Runnable {
         }
     }
 
-    @Command(description = "Deletes old backups and the data that only they use.")
+    @Command(
+            description = "Deletes old backups and the data that only they use.",
+            footer = "  grape backup prune /backup/grape --keep 7")
     void prune(
             @Mixin Location location,
             @Mixin ResultPrinter printer,
@@ -157,6 +165,10 @@ final class BackupCommand extends BaseCommand implements Runnable {
             description = {
                 "Restores collections into a running cluster of any size.",
                 "They receive their names only when all are complete."
+            },
+            footer = {
+                "  grape backup restore /backup/grape",
+                "  grape backup restore /backup/grape -c films --as old-films"
             })
     void restore(
             @Mixin Location location,

@@ -1,9 +1,9 @@
 package io.grape.cli;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
+import io.grape.durability.recovery.StoredCheckpoints;
 import io.grape.node.DataDirectory;
-import io.grape.store.recovery.StoredCheckpoints;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -14,14 +14,17 @@ import picocli.CommandLine.Parameters;
 /** {@code grape checkpoint}: verifies a node's latest checkpoint without modifying it. */
 @Command(
         name = "checkpoint",
-        description = {"Verifies checkpoints.", "Read-only, and safe to use while the node is running."})
+        description = {"Verifies checkpoints.", "Read-only, and safe to use while the node is running."},
+        footer = "  grape checkpoint verify /var/lib/grape")
 final class CheckpointCommand extends BaseCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Missing subcommand: verify");
     }
 
-    @Command(description = "Verifies the checksum of every block. Exits with 1 if any block is corrupt.")
+    @Command(
+            description = "Verifies the checksum of every block. Exits with 1 if any block is corrupt.",
+            footer = "  grape checkpoint verify /var/lib/grape")
     int verify(@Parameters(paramLabel = "PATH", description = "Node data directory") Path path) {
         DataDirectory.requireSupportedFormat(path);
         try {

@@ -7,8 +7,8 @@ import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.PrivateFiles;
 import io.grape.raft.journal.JournalBackEnd;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -61,7 +61,8 @@ final class ClusterCommand extends BaseCommand implements Runnable {
     }
 
     @Command(
-            description = "Starts a local cluster in the background and waits until it has a leader and has warmed up.")
+            description = "Starts a local cluster in the background and waits until it has a leader and has warmed up.",
+            footer = "  grape cluster start --nodes 3")
     int start(
             @Mixin DirectoryOption directoryOption,
             @Option(
@@ -169,7 +170,7 @@ final class ClusterCommand extends BaseCommand implements Runnable {
         }
     }
 
-    @Command(description = "Stops the local cluster and keeps its data.")
+    @Command(description = "Stops the local cluster and keeps its data.", footer = "  grape cluster stop")
     int stop(@Mixin DirectoryOption directoryOption) throws IOException {
         Path directory = directoryOption.path();
         ClusterRecord cluster = requireCluster(directory);
@@ -180,7 +181,7 @@ final class ClusterCommand extends BaseCommand implements Runnable {
         return killed == 0 ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
-    @Command(description = "Shows the status of the local cluster.")
+    @Command(description = "Shows the status of the local cluster.", footer = "  grape cluster status --json")
     int status(@Mixin DirectoryOption directoryOption, @Mixin ResultPrinter printer) throws IOException {
         ClusterRecord cluster = requireCluster(directoryOption.path());
         int running = cluster.running().size();

@@ -1,8 +1,8 @@
 package io.grape.cli;
 
-import io.grape.codecs.Principal;
-import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.Role;
+import io.grape.common.PrivateFiles;
+import io.grape.common.security.Principal;
 import io.grape.node.config.ConfigPrinter;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
@@ -164,6 +164,11 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
                 hosts.getFirst().withPort(port),
                 data.equals(STATE_DIRECTORY) ? "" : "  install -d -o grape -m 700 " + installed(data) + "\n");
         instructions.lines().forEach(out()::println);
+        if (sharesMachine) {
+            out().println("To run the nodes on this machine without systemd, start each in a terminal of its own:");
+            hosts.forEach(
+                    host -> out().println("  grape serve --config " + directory.resolve(host.name(), "grape.yaml")));
+        }
         return ExitCode.OK;
     }
 

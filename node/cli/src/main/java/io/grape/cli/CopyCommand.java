@@ -7,10 +7,11 @@ import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.engine.filter.CompiledFilter;
+import io.grape.engine.filter.SortedArrays;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.CollectionSchema;
-import io.grape.query.filter.CompiledFilter;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.WorkMeter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -71,7 +72,7 @@ final class CopyCommand extends ClientCommand {
     private static CollectionCopy.Condition compile(Filter selection, CollectionSchema schema) {
         CompiledFilter compiled = CompiledFilter.compileForCopy(selection, schema);
         return (id, payload, hasColumn) ->
-                compiled.test(id.high(), id.low(), () -> payload, hasColumn, WorkMeter.UNLIMITED);
+                compiled.test(() -> id, () -> payload, hasColumn, new SortedArrays(), WorkMeter.UNLIMITED);
     }
 
     private void report(ProgressLine progress, long copied, long total) {

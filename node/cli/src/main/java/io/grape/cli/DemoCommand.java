@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
             "Demonstrates search and failover on a local cluster.",
             "Starts a cluster, loads 20,000 word vectors, runs searches, kills the leader under write load, "
                     + "and verifies that every node has every acknowledged write."
-        })
+        },
+        footer = {"  grape demo", "  grape demo --nodes 5 --keep --no-prompt"})
 final class DemoCommand extends BaseCommand implements Callable<Integer> {
     @Option(names = "--nodes", defaultValue = "3", description = "Number of nodes, 1 to 9. Default: ${DEFAULT-VALUE}")
     private int nodes;

@@ -12,7 +12,8 @@ import picocli.CommandLine.Parameters;
             "Moves all replicas and shards off a node so that it can be removed.",
             "The drain continues in the background if this command is interrupted.",
             "When it completes, run 'grape node remove ID' and stop the node."
-        })
+        },
+        footer = {"  grape node drain 4", "  grape node drain 4 --cancel"})
 final class DrainCommand extends ReplicaPlacementCommand {
     @Parameters(paramLabel = "ID", description = "Id of the node to drain")
     private int nodeId;

@@ -2,6 +2,7 @@ package io.grape.cli;
 
 import io.grape.cli.log.ControlCharacters;
 import io.grape.cli.log.LogConfigurator;
+import io.grape.client.collection.Consistency;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
@@ -33,7 +34,6 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
-import picocli.CommandLine.Spec;
 
 /**
  * Entry point of the {@code grape} command. Parses arguments, runs the subcommand and maps failures to an
@@ -84,12 +84,9 @@ import picocli.CommandLine.Spec;
             "70:Internal error",
             "74:I/O error (disk, file, port or media driver)",
             "78:Invalid configuration or incompatible data directory"
-        })
-public final class GrapeCli implements Runnable {
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
+        },
+        footer = {"  grape serve", "  grape help status", "  grape demo --nodes 3"})
+public final class GrapeCli extends BaseCommand implements Runnable {
 
     /** Runs a command and exits the JVM with its exit code. */
     public static void main(String... args) {
@@ -118,6 +115,8 @@ public final class GrapeCli implements Runnable {
         // The development commands print reports of several lines, and no users' text.
         boolean escapes = args.length > 0 && (ownCommand(args[0]).isPresent() || args[0].startsWith("@"));
         IParameterExceptionHandler usage = root.getParameterExceptionHandler();
+        // picocli would take a name such as "-cut" for the option -c, even after an equals sign.
+        root.setAllowOptionsAsOptionParameters(Arrays.stream(args).anyMatch(arg -> arg.startsWith("--collection=-")));
         return root.setOut(escapes ? new EscapingWriter(out) : out)
                 .setErr(escapes ? new EscapingWriter(err) : err)
                 .setParameterExceptionHandler(
@@ -152,11 +151,7 @@ public final class GrapeCli implements Runnable {
     }
 
     private static void complete(CommandLine command) {
-        CommandSpec spec = command.getCommandSpec().versionProvider(new VersionProvider());
-        if (spec.qualifiedName().matches("grape (collection .*|purge)")
-                && spec.findOption(PositionalCollection.OPTION) != null) {
-            spec.preprocessor(new PositionalCollection());
-        }
+        command.getCommandSpec().versionProvider(new VersionProvider());
         command.getSubcommands().values().forEach(GrapeCli::complete);
     }
 
@@ -175,7 +170,7 @@ public final class GrapeCli implements Runnable {
         try {
             NodeConfig config = NodeConfigFile.load(configuration, System.getenv());
             WipedFounderCheck.run(config);
-            return NodeRunner.run(config, BootstrapPolicy.ALL_MEMBERS, out, () -> {});
+            return NodeRunner.run(config, BootstrapPolicy.ALL_MEMBERS, out, _ -> {});
         } catch (Exception ex) {
             return reportError(ex, err);
         }
@@ -203,10 +198,11 @@ public final class GrapeCli implements Runnable {
     /** Adds what all of Grape's own commands share: help, and the syntax of common types of argument. */
     private static CommandLine prepare(CommandLine root) {
         addHelp(root);
-        return root.registerConverter(Assignment.class, new Assignment.Converter())
+        return root.registerConverter(Assignment.class, Assignment::parse)
+                .registerConverter(Consistency.class, Converters::consistency)
                 .registerConverter(Metric.class, new MetricConverter())
-                .registerConverter(PointId.class, new PointIdConverter())
-                .registerConverter(ShardKey.class, new ShardKeyConverter());
+                .registerConverter(PointId.class, Converters::pointId)
+                .registerConverter(ShardKey.class, Converters::shardKey);
     }
 
     /** Adding picocli's own mixin at this point would shift the arguments of the commands that are methods. */
@@ -216,7 +212,7 @@ public final class GrapeCli implements Runnable {
                 OptionSpec.builder("-V", "--version").description("Print version information and exit.");
         command.getCommandSpec().addOption(help.usageHelp(true).build());
         command.getCommandSpec().addOption(version.versionHelp(true).build());
-        HelpExamples.addTo(command);
+        command.getCommandSpec().usageMessage().footerHeading("%nExamples:%n");
         command.getSubcommands().values().forEach(GrapeCli::addHelp);
     }
 

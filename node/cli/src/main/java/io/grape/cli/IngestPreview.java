@@ -1,6 +1,7 @@
 package io.grape.cli;
 
 import io.grape.ingest.ImportFiles;
+import io.grape.model.Checks;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.ShardKeyCodec;
 import io.grape.model.json.Trees;
@@ -30,7 +31,8 @@ final class IngestPreview {
                     inputs.hasIds() ? "First rows:" : "First rows, with the ids they would have in a new collection:");
             for (JsonNode point : sample) {
                 out.println(point.propertyStream()
-                        .map(member -> "  " + member.getKey() + " " + abbreviate(Trees.toJson(member.getValue())))
+                        .map(member -> "  " + member.getKey() + " "
+                                + Checks.abbreviate(Trees.toJson(member.getValue()), MAX_VALUE_LENGTH))
                         .collect(Collectors.joining()));
             }
             out.println("Dry run: nothing was written.");
@@ -42,9 +44,5 @@ final class IngestPreview {
                 ? Trees.object().put("rejected", row.rejection())
                 : PointCodec.encodePoint(row.point());
         return row.shardKey() == null ? json : json.set("shardKey", ShardKeyCodec.encodeKey(row.shardKey()));
-    }
-
-    private static String abbreviate(String text) {
-        return text.length() <= MAX_VALUE_LENGTH ? text : text.substring(0, MAX_VALUE_LENGTH) + "...";
     }
 }

@@ -17,21 +17,26 @@ import picocli.CommandLine.Parameters;
         description = {
             "Inspects and verifies a node's journal (write-ahead log).",
             "Read-only, and safe to use while the node is running."
-        })
+        },
+        footer = "  grape journal inspect /var/lib/grape")
 final class JournalCommand extends BaseCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Missing subcommand: inspect or verify");
     }
 
-    @Command(description = "Lists the journal's segments and groups, and any problems found.")
+    @Command(
+            description = "Lists the journal's segments and groups, and any problems found.",
+            footer = "  grape journal inspect /var/lib/grape")
     int inspect(@Parameters(paramLabel = "PATH", description = "Node data directory or journal directory") Path path)
             throws IOException {
         printAll(path);
         return ExitCode.OK;
     }
 
-    @Command(description = "Verifies all checksums. Exits with 1 if acknowledged data may be corrupt.")
+    @Command(
+            description = "Verifies all checksums. Exits with 1 if acknowledged data may be corrupt.",
+            footer = "  grape journal verify /var/lib/grape")
     int verify(@Parameters(paramLabel = "PATH", description = "Node data directory or journal directory") Path path)
             throws IOException {
         return printAll(path) ? ExitCode.OK : ExitCode.CHECK_FAILED;

@@ -1,9 +1,9 @@
 package io.grape.cli;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import io.grape.model.json.Trees;
 import io.grape.server.security.ApiKey;
 import io.grape.server.security.KeyFile;
@@ -44,7 +44,9 @@ final class KeysCommand extends BaseCommand implements Runnable {
         throw new ParameterException(spec.commandLine(), "Missing subcommand: add, list, remove or secret");
     }
 
-    @Command(description = "Generates an API key and prints it. Only a hash is stored, so it cannot be shown again.")
+    @Command(
+            description = "Generates an API key and prints it. Only a hash is stored, so it cannot be shown again.",
+            footer = "  grape keys add reader --role read --file keys.yaml > reader.key")
     int add(
             @Parameters(paramLabel = "NAME", description = "Key name: 1 to 32 characters from a-z, 0-9 and -")
                     String name,
@@ -86,7 +88,9 @@ final class KeysCommand extends BaseCommand implements Runnable {
         return ExitCode.OK;
     }
 
-    @Command(description = "Lists key names, roles and collections.")
+    @Command(
+            description = "Lists key names, roles and collections.",
+            footer = "  grape keys list --file keys.yaml --json")
     int list(
             @Option(names = "--file", required = true, paramLabel = "FILE", description = "API key file") Path file,
             @Mixin ResultPrinter printer) {
@@ -108,7 +112,9 @@ final class KeysCommand extends BaseCommand implements Runnable {
         return String.format(Locale.ROOT, "%-32s %-6s %s", key.name(), role, String.join(",", key.collections()));
     }
 
-    @Command(description = "Revokes a key. Sessions that use it are closed within two seconds.")
+    @Command(
+            description = "Revokes a key. Sessions that use it are closed within two seconds.",
+            footer = "  grape keys remove reader --file keys.yaml")
     int remove(
             @Parameters(paramLabel = "NAME", description = "Key name") String name,
             @Option(names = "--file", required = true, paramLabel = "FILE", description = "API key file") Path file)
@@ -119,13 +125,14 @@ final class KeysCommand extends BaseCommand implements Runnable {
             return ExitCode.CHECK_FAILED;
         }
         KeyFile.write(file, keys, KeyFile.readSecret(file));
-        out().println("Removed key " + name);
+        out().println("Removed key " + name + ". A node accepts it until its own copy of the file lacks it.");
         return ExitCode.OK;
     }
 
     @Command(
             description =
-                    "Prints the secret with which applications sign JSON Web Tokens, and first creates it if the file has none.")
+                    "Prints the secret with which applications sign JSON Web Tokens, and first creates it if the file has none.",
+            footer = "  grape keys secret --file keys.yaml > jwt.secret")
     int secret(
             @Option(names = "--file", required = true, paramLabel = "FILE", description = "API key file") Path file,
             @Option(names = "--remove", description = "Remove the secret instead, which revokes all tokens")

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.cli.progress.LayoutPreview;
 import io.grape.client.ClusterAdmin;
 import io.grape.client.GrapeClient;
 import io.grape.client.LayoutChange;
@@ -18,7 +19,8 @@ abstract class LayoutCommand extends ReplicaPlacementCommand {
             description = {
                 "Divides the data into one group per node, to hold more than fits on one.",
                 "Shows the change in capacity, search cost and atomicity, then moves the shards while the cluster serves requests."
-            })
+            },
+            footer = {"  grape cluster partition --dry-run", "  grape cluster partition"})
     static final class Partition extends LayoutCommand {
         @Override
         LayoutChange prepare(ClusterAdmin admin) {
@@ -32,7 +34,8 @@ abstract class LayoutCommand extends ReplicaPlacementCommand {
             description = {
                 "Merges the data into one group, and gives every node a full copy.",
                 "Checks that the copies fit, then moves the shards while the cluster serves requests."
-            })
+            },
+            footer = "  grape cluster unpartition")
     static final class Unpartition extends LayoutCommand {
         @Override
         LayoutChange prepare(ClusterAdmin admin) {
@@ -50,7 +53,7 @@ abstract class LayoutCommand extends ReplicaPlacementCommand {
     @Override
     final int execute(GrapeClient client) {
         LayoutChange change = prepare(client.admin());
-        report(ExitCode.OK, String.join(System.lineSeparator(), change.preview()));
+        report(ExitCode.OK, String.join(System.lineSeparator(), LayoutPreview.lines(change.preview())));
         if (isDryRun) {
             change.checkCapacity();
             return report(ExitCode.OK, "Nothing was changed.");

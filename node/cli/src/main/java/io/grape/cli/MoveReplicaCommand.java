@@ -11,7 +11,8 @@ import picocli.CommandLine.Parameters;
             "Moves one replica of a Raft group to another node.",
             "The new replica catches up as a learner and is promoted to voter before the old one is removed. "
                     + "The group is then pinned to its nodes for as long as they remain in the cluster."
-        })
+        },
+        footer = "  grape node move-replica 2 1 4")
 final class MoveReplicaCommand extends ReplicaPlacementCommand {
     @Parameters(index = "0", paramLabel = "GROUP", description = "Data group id")
     private int groupId;

@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "node",
         description = "Manages cluster membership and replica placement.",
-        subcommands = {RemoveNodeCommand.class, DrainCommand.class, ReplaceCommand.class, MoveReplicaCommand.class})
+        subcommands = {RemoveNodeCommand.class, DrainCommand.class, ReplaceCommand.class, MoveReplicaCommand.class},
+        footer = {"  grape node list", "  grape node add 4 10.0.0.4:9410"})
 final class NodeCommand extends BaseCommand implements Runnable {
 
     @Override
@@ -29,7 +30,8 @@ final class NodeCommand extends BaseCommand implements Runnable {
                 "Adds a node under a given id. Not needed with 'grape serve --join'.",
                 "In the new node's cluster.members, list the initial members and the node itself with 'joining: true'. "
                         + "Once it has caught up, it is assigned replicas."
-            })
+            },
+            footer = "  grape node add 4 10.0.0.4:9410 --endpoints 10.0.0.1:9410")
     int add(
             @Mixin ClientOptions options,
             @Parameters(paramLabel = "ID", description = "Id of the new node; ids cannot be reused") int nodeId,
@@ -42,7 +44,9 @@ final class NodeCommand extends BaseCommand implements Runnable {
         return ExitCode.OK;
     }
 
-    @Command(description = "Lists replica placement and each node's replication progress.")
+    @Command(
+            description = "Lists replica placement and each node's replication progress.",
+            footer = "  grape node list --endpoints 10.0.0.1:9410")
     int list(@Mixin ClientOptions options) {
         PrintWriter out = out();
         int exitCode = ExitCode.OK;

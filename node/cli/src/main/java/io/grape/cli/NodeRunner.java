@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Runs a node in the foreground of the current process. */
@@ -22,9 +23,10 @@ final class NodeRunner {
      * Runs a node until SIGTERM, SIGINT or a failure.
      *
      * @param out receives the startup banner
-     * @param onStarted runs once the node accepts requests, and an exit would close it
+     * @param onStarted runs once the node accepts requests and an exit would close it; receives its gateway, if it has one
      */
-    static int run(NodeConfig config, BootstrapPolicy bootstrapPolicy, PrintWriter out, Runnable onStarted)
+    static int run(
+            NodeConfig config, BootstrapPolicy bootstrapPolicy, PrintWriter out, Consumer<Optional<Gateway>> onStarted)
             throws InterruptedException {
         try (ServedNode served = ServedNode.launchCold(config, bootstrapPolicy)) {
             // On SIGTERM or SIGINT, the JVM waits for this hook to close the node before exiting.
@@ -33,7 +35,7 @@ final class NodeRunner {
             gateway.ifPresent(started ->
                     started.connectEarly(new String(ServerKey.credentials(System.getenv()), StandardCharsets.UTF_8)));
             printBanner(config, gateway, out);
-            onStarted.run();
+            onStarted.accept(gateway);
             boolean warmsUp = gateway.isPresent() && config.operation().warmUpSeconds() > 0;
             if (warmsUp || config.members().size() > 1) {
                 var _ = Kernels.startProbe();

@@ -6,6 +6,8 @@ import io.grape.model.json.Trees;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -24,30 +26,36 @@ final class PurgeCommand extends ClientCommand {
 
     @Option(
             names = {"-c", "--collection"},
-            required = true,
             paramLabel = "NAME",
             description = "Name of a live or dropped collection")
-    private String name = "";
+    private String option = "";
+
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = "The same as --collection")
+    private String argument = "";
 
     @Override
     public Integer call() {
+        if (option.isEmpty() == argument.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "name one collection, as in 'grape purge -c words'");
+        }
+        String name = option + argument;
         try (GrapeClient client = options.connect()) {
             PurgeResult result = client.admin().purge(name);
-            printer.print(() -> json(result), () -> Stream.of(summary(result), NOTE));
+            printer.print(() -> json(name, result), () -> Stream.of(summary(name, result), NOTE));
         }
         return ExitCode.OK;
     }
 
-    private JsonNode json(PurgeResult result) {
+    private static JsonNode json(String name, PurgeResult result) {
         ObjectNode json = Trees.object()
                 .put("collectionExists", result.collectionExists())
                 .put("removedCollections", result.removedCollections())
-                .put("message", summary(result) + " " + NOTE);
+                .put("message", summary(name, result) + " " + NOTE);
         result.nodeIds().forEach(json.putArray("nodes")::add);
         return json;
     }
 
-    private String summary(PurgeResult result) {
+    private static String summary(String name, PurgeResult result) {
         if (!result.collectionExists() && result.removedCollections() == 0) {
             return "Warning: no live or dropped collection is named '" + name
                     + "'; check the spelling, unless it has already been removed. Only the remains of permanently dropped collections were erased, on nodes "

@@ -3,8 +3,9 @@ package io.grape.cli;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.TextEmbedder;
+import io.grape.model.embedding.DefaultModels;
+import io.grape.model.embedding.Documents;
 import io.grape.model.filter.Filter;
-import io.grape.model.json.Documents;
 import io.grape.model.json.Input;
 import io.grape.model.json.QueryCodec;
 import io.grape.model.json.ReadCodec;
@@ -53,22 +54,20 @@ final class QueryCommand extends ReadCommand {
     public Integer call() {
         JsonNode body = JsonArguments.one("query", json, tree -> tree);
         Filter condition = filter.parse();
-        QueryRequest draft =
-                ArgumentException.parsing("query", () -> draft(body.deepCopy())).where(condition);
-        boolean isGrouped = grouping(body, draft) != null;
+        QueryRequest decoded =
+                ArgumentException.parsing("query", () -> decode(body)).where(condition);
+        boolean isGrouped = grouping(body, decoded) != null;
         OptionRules.of(spec).noEffectIf(isGrouped, "with group_by", "--explain");
-        shardKeys.requireSame(draft.shardKey());
+        shardKeys.requireSame(decoded.shardKey());
         try (GrapeClient client = options.connect()) {
             CollectionClient collection = open(client);
             CollectionSchema schema = collection.info().schema();
-            Documents.nameModels(body, false, () -> schema, () -> schema);
-            Documents documents = Documents.ofQuery(body);
-            if (!documents.groups().isEmpty()) {
+            QueryRequest request = new DefaultModels(() -> schema, () -> schema).apply(decoded);
+            if (!Documents.inQueries(List.of(request)).isEmpty()) {
                 TextEmbedder embedder = collection.embedder();
-                embedder.fill(documents);
+                request = embedder.resolve(request);
                 collection = embedder.collection();
             }
-            QueryRequest request = decode(body).where(condition);
             GroupsRequest grouped = grouping(body, request);
             if (grouped == null) {
                 printer.hits(request, collection.query(request), explain);
@@ -83,12 +82,6 @@ final class QueryCommand extends ReadCommand {
         return GROUP_MEMBERS.stream().anyMatch(body::hasNonNull)
                 ? ArgumentException.parsing("query", () -> ReadCodec.decodeGroups(body, _ -> request))
                 : null;
-    }
-
-    /** Decodes the query with placeholders for its documents, to report its faults before connecting. */
-    private static QueryRequest draft(JsonNode body) {
-        var _ = Documents.ofQuery(body);
-        return decode(body);
     }
 
     private static QueryRequest decode(JsonNode body) {

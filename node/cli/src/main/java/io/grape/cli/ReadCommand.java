@@ -16,7 +16,6 @@ abstract class ReadCommand extends PointsCommand {
             names = "--consistency",
             paramLabel = "LEVEL",
             defaultValue = "linearizable",
-            converter = ConsistencyConverter.class,
             description = "Read consistency: linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
     private Consistency level = Consistency.LINEARIZABLE;
 

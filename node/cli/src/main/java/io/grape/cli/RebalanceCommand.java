@@ -77,7 +77,8 @@ final class RebalanceCommand {
             description = {
                 "Previews a rebalance without moving any shards.",
                 "Shows which shards would move and why, the imbalance before and after, and its lower bound."
-            })
+            },
+            footer = "  grape rebalance plan --json")
     static final class Plan extends PlanSubcommand {
         @Override
         Rebalance execute(ShardAdmin shards) {
@@ -93,7 +94,8 @@ final class RebalanceCommand {
     /** Starts executing a plan. */
     @Command(
             name = "run",
-            description = "Starts a rebalance in the background. Preview it with 'grape rebalance plan'.")
+            description = "Starts a rebalance in the background. Preview it with 'grape rebalance plan'.",
+            footer = "  grape rebalance run")
     static final class Run extends PlanSubcommand {
         @Option(names = "--dry-run", description = "Show the plan without executing it")
         private boolean dryRun;
@@ -116,7 +118,10 @@ final class RebalanceCommand {
     }
 
     /** Pauses rebalancing. */
-    @Command(name = "pause", description = "Pauses rebalancing. Migrations already in progress run to completion.")
+    @Command(
+            name = "pause",
+            description = "Pauses rebalancing. Migrations already in progress run to completion.",
+            footer = "  grape rebalance pause")
     static final class Pause extends PlanSubcommand {
         @Override
         Rebalance execute(ShardAdmin shards) {
@@ -125,7 +130,7 @@ final class RebalanceCommand {
     }
 
     /** Resumes rebalancing. */
-    @Command(name = "resume", description = "Resumes a paused rebalance.")
+    @Command(name = "resume", description = "Resumes a paused rebalance.", footer = "  grape rebalance resume")
     static final class Resume extends PlanSubcommand {
         @Override
         Rebalance execute(ShardAdmin shards) {
@@ -134,7 +139,10 @@ final class RebalanceCommand {
     }
 
     /** Prints the shard distribution and the progress of the current run. */
-    @Command(name = "status", description = "Shows shard counts per group and rebalance progress.")
+    @Command(
+            name = "status",
+            description = "Shows shard counts per group and rebalance progress.",
+            footer = "  grape rebalance status")
     static final class Status extends PlanSubcommand {
         @Override
         Rebalance execute(ShardAdmin shards) {
@@ -158,7 +166,10 @@ final class RebalanceCommand {
     }
 
     /** Moves one shard. */
-    @Command(name = "move", description = "Starts migrating one shard to another group.")
+    @Command(
+            name = "move",
+            description = "Starts migrating one shard to another group.",
+            footer = "  grape rebalance move --shard 17 --to 2")
     static final class Move extends BaseCommand implements Callable<Integer> {
         @Mixin
         private final ClientOptions options = new ClientOptions();
@@ -182,7 +193,10 @@ final class RebalanceCommand {
     }
 
     /** Aborts a migration. */
-    @Command(name = "abort", description = "Aborts a shard migration that has not yet committed.")
+    @Command(
+            name = "abort",
+            description = "Aborts a shard migration that has not yet committed.",
+            footer = "  grape rebalance abort --shard 17")
     static final class Abort implements Callable<Integer> {
         @Mixin
         private final ClientOptions options = new ClientOptions();

@@ -27,10 +27,6 @@ final class RebalanceReport {
             out.println("No shards need to move.");
         }
         plan.moves().stream().limit(MAX_LINES).forEach(move -> out.println(formatMove(move)));
-        printOmittedCount(out, plan);
-    }
-
-    private static void printOmittedCount(PrintWriter out, Rebalance plan) {
         if (plan.moves().size() > MAX_LINES) {
             out.printf(
                     Locale.ROOT,

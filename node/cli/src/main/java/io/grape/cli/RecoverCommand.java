@@ -22,6 +22,10 @@ import picocli.CommandLine.Parameters;
         description = {
             "Salvages a stopped node into a new single-node cluster, after damage or a permanent loss of quorum.",
             "Copies every point that can be verified. Exits with 1 if the new directory is usable but may lack data."
+        },
+        footer = {
+            "  grape recover grape-data --data grape-data.recovered",
+            "  grape recover /var/lib/grape.old --data /var/lib/grape --node 1"
         })
 final class RecoverCommand extends BaseCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "PATH", description = "Data directory of the stopped node; not modified")

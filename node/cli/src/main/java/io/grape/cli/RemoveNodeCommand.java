@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Moves a node's data to the other nodes and removes it from the cluster.",
             "Stop the node afterwards. If this command is interrupted, the data keeps moving; run it again to finish."
-        })
+        },
+        footer = "  grape node remove 4")
 final class RemoveNodeCommand extends ReplicaPlacementCommand {
     @Parameters(paramLabel = "ID", description = "Id of the node to remove")
     private int nodeId;

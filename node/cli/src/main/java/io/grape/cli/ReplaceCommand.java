@@ -10,7 +10,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Rebuilds a failed node's replicas on another node and removes the failed node.",
             "Add and start the replacement first. Do not restart the failed node; its id cannot be reused."
-        })
+        },
+        footer = "  grape node replace 3 5")
 final class ReplaceCommand extends ReplicaPlacementCommand {
     @Parameters(index = "0", paramLabel = "FAILED", description = "Id of the failed node")
     private int failedNodeId;

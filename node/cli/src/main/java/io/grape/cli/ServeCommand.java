@@ -1,6 +1,9 @@
 package io.grape.cli;
 
 import io.grape.cluster.MemberConfig;
+import io.grape.common.PrivateFiles;
+import io.grape.gateway.Gateway;
+import io.grape.model.json.Trees;
 import io.grape.node.DataDirectory;
 import io.grape.node.EndpointGuard;
 import io.grape.node.WipedFounderCheck;
@@ -13,6 +16,7 @@ import io.grape.platform.file.IoErrors;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Path;
@@ -28,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code grape serve}: runs a node until SIGTERM, SIGINT or a failure. */
 @Command(
@@ -36,6 +41,11 @@ import picocli.CommandLine.ParameterException;
             "Runs a Grape node.",
             "Without --config or --join, starts a single-node cluster on the loopback interface. "
                     + "Stop it with Ctrl-C or SIGTERM."
+        },
+        footer = {
+            "  grape serve --data /var/lib/grape",
+            "  grape serve --config node.yaml",
+            "  grape serve --config secure.yaml --join 10.0.0.1:9410"
         })
 final class ServeCommand extends BaseCommand implements Callable<Integer> {
     static final String NAME = "serve";
@@ -144,6 +154,14 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
             description = "Exit when no process holds a shared POSIX lock on this file")
     private @Nullable Path clientsLock;
 
+    @Option(
+            names = "--address-file",
+            paramLabel = "FILE",
+            hidden = true,
+            description =
+                    "Write the process id and the addresses of REST and gRPC to this JSON file while the node serves them")
+    private @Nullable Path addressFile;
+
     private boolean hasFreePort;
 
     @Override
@@ -182,7 +200,10 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
                     + config.bindEndpoint() + ".");
         }
         exitWithParent();
-        return NodeRunner.run(config, bootstrapPolicy(), out(), this::exitAfterLastClient);
+        return NodeRunner.run(config, bootstrapPolicy(), out(), gateway -> {
+            publishAddresses(gateway);
+            exitAfterLastClient();
+        });
     }
 
     /** Returns the node's configuration, after preparing an empty data directory to join or rejoin a cluster. */
@@ -294,6 +315,20 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
             System.exit(ExitCode.OK);
         }
         var _ = parent.get().onExit().thenRun(() -> System.exit(ExitCode.OK));
+    }
+
+    /** A node that is killed leaves the file behind, so a reader must also check that the process is running. */
+    private void publishAddresses(Optional<Gateway> gateway) {
+        if (addressFile == null) {
+            return;
+        }
+        ObjectNode addresses = Trees.object().put("pid", ProcessHandle.current().pid());
+        gateway.ifPresent(started -> addresses.put("url", started.httpUrl()).put("grpc_port", started.grpcPort()));
+        try {
+            PrivateFiles.replace(addressFile, Trees.toJson(addresses)).toFile().deleteOnExit();
+        } catch (IOException ex) {
+            throw new UncheckedIOException("cannot write " + addressFile + ": " + IoErrors.reason(ex), ex);
+        }
     }
 
     /** The lock is held until the process ends, so that a new client waits for the exit and then starts another node. */

@@ -2,8 +2,8 @@ package io.grape.cli;
 
 import io.grape.client.ClientConfig;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import io.grape.gateway.Gateway;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Host;

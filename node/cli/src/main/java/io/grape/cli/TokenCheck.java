@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.engine.text.Bm25Embedder;
 import io.grape.ingest.remote.RemoteCollection;
 import io.grape.ingest.remote.RemotePoint;
 import io.grape.model.Bm25;
@@ -12,7 +13,6 @@ import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
-import io.grape.query.text.Bm25Embedder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;

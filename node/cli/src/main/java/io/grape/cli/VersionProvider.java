@@ -10,11 +10,6 @@ import picocli.CommandLine.IVersionProvider;
 public final class VersionProvider implements IVersionProvider {
     @Override
     public String[] getVersion() {
-        return new String[] {"grape " + version() + " (Java " + Runtime.version() + ")"};
-    }
-
-    /** Returns the version of Grape, for example 0.3.0. */
-    public static String version() {
         Properties properties = new Properties();
         try (InputStream resource = VersionProvider.class.getResourceAsStream("version.properties")) {
             if (resource == null) {
@@ -24,6 +19,8 @@ public final class VersionProvider implements IVersionProvider {
         } catch (IOException ex) {
             throw new UncheckedIOException(ex);
         }
-        return properties.getProperty("version", "unknown");
+        return new String[] {
+            "grape " + properties.getProperty("version", "unknown") + " (Java " + Runtime.version() + ")"
+        };
     }
 }

@@ -330,7 +330,9 @@ class BackupTest {
                     .isNotIn(old.clusterUid(), BackupInfo.UNKNOWN_CLUSTER);
         }
 
-        assertThat(repository().prune(1, false).deleted()).contains(empty.id()).doesNotContain(old.id(), unidentified);
+        assertThat(repository().prune(1, false, null).deleted())
+                .contains(empty.id())
+                .doesNotContain(old.id(), unidentified);
 
         cli(ExitCode.OK, "verify", directory);
         assertThat(cli(ExitCode.CONFIGURATION, "restore", directory)).contains(old.id(), "--id");
@@ -631,7 +633,7 @@ class BackupTest {
                 "points");
 
         List<String> kept = List.of(repository().listing().complete().getLast());
-        assertThatThrownBy(() -> backUp(onFirstChunk(() -> repository().prune(1, true))))
+        assertThatThrownBy(() -> backUp(onFirstChunk(() -> repository().prune(1, true, null))))
                 .hasMessageContaining("was pruned");
         assertThat(repository().listing()).isEqualTo(new BackupRepository.Listing(kept, List.of()));
         cli(ExitCode.OK, "verify", directory);
@@ -647,7 +649,7 @@ class BackupTest {
 
         repository().begin(Instant.parse("2999-01-01T00:00:00Z"));
         Manifest complete = backUp();
-        assertThat(repository().prune(1, false).deleted()).hasSize(2);
+        assertThat(repository().prune(1, false, null).deleted()).hasSize(2);
         assertThat(repository().chunkSizes().keySet()).allMatch(key -> key.contains(complete.id()));
     }
 

@@ -28,7 +28,7 @@ class BackupJobTest {
         String endpoint = " -e " + config.endpoint();
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
             grape.client().createCollection("dropped", 1, Metric.DOT).upsert(Point.of(1));
-            run("collection drop dropped --yes" + endpoint);
+            run("collection drop -c dropped --yes" + endpoint);
             assertThat(run("status" + endpoint)).contains("Last backup: none");
             for (String line : Files.readAllLines(Path.of("../../deploy/systemd/grape-backup.service"))) {
                 if (line.startsWith(EXEC_START)) {
@@ -42,7 +42,7 @@ class BackupJobTest {
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
             assertThat(run("collection list --dropped" + endpoint)).contains("kept until", "1 points");
             assertThat(run("collection list --dropped --json" + endpoint)).contains("keptUntil", "bytes");
-            assertThat(run("collection undrop dropped --as back" + endpoint)).contains("back", "1 points");
+            assertThat(run("collection undrop -c dropped --as back" + endpoint)).contains("back", "1 points");
             assertThat(run("status" + endpoint)).containsPattern("Last backup: 2.*Z");
             assertThat(grape.node().statusPages().get("/metrics", "").body())
                     .containsPattern("grape_last_backup_timestamp_seconds [1-9]");

@@ -100,6 +100,15 @@ class ClusterInitTest {
     }
 
     @Test
+    void nodesOfOneMachineGetCommandsThatNeedNoService() {
+        assertThat(init("--hosts 127.0.0.1,127.0.0.2")).isZero();
+
+        Path config = directory.resolve("127.0.0.2", "grape.yaml");
+        assertThat(config).exists();
+        assertThat(output.toString()).contains("grape serve --config " + config);
+    }
+
+    @Test
     void everyCertificateHasTheExtraNames() {
         assertThat(init("--hosts 10.0.0.1,10.0.0.2 --extra-names lb.example.org,10.0.0.9"))
                 .isZero();

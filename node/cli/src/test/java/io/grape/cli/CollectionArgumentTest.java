@@ -21,9 +21,10 @@ class CollectionArgumentTest {
     private NodeConfig config;
 
     @Test
-    void noCommandShowsItsCollectionAsAPositionalArgument() {
+    void onlyPurgeTakesItsCollectionAsAPositionalArgument() {
         List<CommandLine> commands = tree(GrapeCli.allCommands())
                 .filter(command -> command.getCommandSpec().findOption("--collection") != null)
+                .filter(command -> !command.getCommandName().equals("purge"))
                 .toList();
 
         assertThat(commands).hasSizeGreaterThan(20).allSatisfy(command -> {
@@ -34,23 +35,25 @@ class CollectionArgumentTest {
     }
 
     @Test
-    void earlierFormStillWorksAndChangesSurviveARestart() {
+    void collectionIsNamedByItsOptionAndChangesSurviveARestart() {
         config = TestNode.config(directory);
         try (var _ = EmbeddedGrape.start(config)) {
-            run("collection create --dimension 1 --index genre=keyword films --metric dot");
+            run("collection create --dimension 1 --index genre=keyword -c films --metric dot");
             run("upsert -c films {'id':1,'vector':[1],'payload':{'genre':'noir'}}");
-            assertThat(run("collection count --json -c films")).isEqualTo(run("collection count --json films"));
-            assertThat(run("collection facet films genre"))
+            run(ExitCode.USAGE, "collection count --json films");
+            assertThat(run("collection facet -c films genre"))
                     .isEqualTo(run("collection facet genre --collection=films"))
                     .contains("noir");
             run("collection rename -c films reels");
-            run("collection rename -- reels -cut");
-            run("collection rename --timeout=20 -- -cut films");
-            run("purge films");
+            run("collection rename -c reels -- -cut");
+            run("collection rename --collection=-cut films");
+            assertThat(run("purge films")).isEqualTo(run("purge -c films"));
+            run(ExitCode.USAGE, "purge films -c reels");
+            run(ExitCode.USAGE, "purge");
         }
         try (var _ = EmbeddedGrape.start(config)) {
             run("upsert -c films {'id':77,'vector':[1]}");
-            assertThat(run("collection changes films --limit 10")).contains("have been compacted", "77");
+            assertThat(run("collection changes -c films --limit 10")).contains("have been compacted", "77");
             assertThat(run(ExitCode.REJECTED, "collection changes -c films --from 1"))
                     .contains("COMPACTED");
         }

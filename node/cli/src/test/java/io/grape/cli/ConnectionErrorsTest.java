@@ -28,7 +28,10 @@ class ConnectionErrorsTest {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             try (exchange) {
-                byte[] body = "first\nsecond\u001b[2J".getBytes(StandardCharsets.US_ASCII);
+                String text = exchange.getRequestURI().getPath().contains("json")
+                        ? "{\"time\": 0, \"status\": {\"error\": \"the key \\\"a\\\" is unknown\"}}"
+                        : "first\nsecond\u001b[2J";
+                byte[] body = text.getBytes(StandardCharsets.US_ASCII);
                 exchange.getResponseHeaders().add("Location", "https://elsewhere/relay");
                 exchange.sendResponseHeaders(
                         Integer.parseInt(exchange.getRequestURI().getPath().substring(1, 4)), body.length);
@@ -45,12 +48,13 @@ class ConnectionErrorsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            http://SERVER/200            | 78 | nodes before Grape 0.5
+            http://SERVER/200            | 78 | Qdrant has no
             HTTP://SERVER/404/           | 78 | check the path prefix
             http://SERVER/301            | 78 | https://elsewhere
             http://SERVER/400            | 78 | try https://
             http://SERVER/401            |  3 | --api-key-file
             http://SERVER/403            |  3 | HTTP 403 (first second [2J)
+            http://SERVER/403/json       |  3 | HTTP 403 (the key "a" is unknown)
             grpc://SERVER                | 78 | is not http://host[:port][/prefix]
             http://                      | 78 | is not http://host[:port][/prefix]
             http://localhost:70000       | 78 | is not http://host[:port][/prefix]

@@ -44,7 +44,8 @@ class CredentialFilesTest {
         Path keys = directory.resolve("keys.yaml");
         KeyFile.write(
                 keys,
-                List.of(ApiKey.generate("admin", Role.ADMIN, new SecureRandom()).key()));
+                List.of(ApiKey.generate("admin", Role.ADMIN, new SecureRandom()).key()),
+                null);
         try (ServedNode node = launch(TLS + "\nsecurity: {keys-file: keys.yaml}", "")) {
             int port = node.awaitGateway().orElseThrow().httpPort();
             awaitHealth(node, "green");

@@ -47,7 +47,7 @@ class DataCommandsTest {
     @BeforeAll
     static void start() {
         grape = EmbeddedGrape.start(TestNode.config(directory.resolve("data")));
-        run("collection create films --dimension 2 --metric manhattan --vector words=bm25"
+        run("collection create -c films --dimension 2 --metric manhattan --vector words=bm25"
                 + " --vector frames=2:dot:float16:multi --index genre=keyword --index year=integer");
         assertThat(run("upsert -c films `" + FILMS + "`")).contains("Inserted 3 and replaced 0 of 3");
     }
@@ -80,18 +80,18 @@ class DataCommandsTest {
 
     @Test
     void scrollCountAndFacetAcceptFilters() {
-        assertThat(run("collection scroll films --where year<2000 --offset 2 --no-payload"))
+        assertThat(run("collection scroll -c films --where year<2000 --offset 2 --no-payload"))
                 .matches("2  version \\d+\\R");
-        assertThat(run("collection count films --where genre='scifi'")).isEqualTo("2\n");
-        assertThat(run("collection facet films genre --where year<2000").strip())
+        assertThat(run("collection count -c films --where genre='scifi'")).isEqualTo("2\n");
+        assertThat(run("collection facet -c films genre --where year<2000").strip())
                 .isEqualTo("2  'scifi'");
-        assertThat(run("collection facet films genre --limit 1 --json")).contains("[{'value':'scifi','count':2}]");
+        assertThat(run("collection facet -c films genre --limit 1 --json")).contains("[{'value':'scifi','count':2}]");
     }
 
     @Test
     void searchAnalyzesTextWithTheRecordedOptions() {
         String options = "{'tokenizer':'multilingual'}";
-        run("collection create phones --vector words=bm25");
+        run("collection create -c phones --vector words=bm25");
         run("upsert -c phones {'id':2,'vector':{'words':{'text':'androids','model':'bm25','options':" + options
                 + "}}}");
 
@@ -105,10 +105,10 @@ class DataCommandsTest {
     @Test
     void searchRanksByATextIndex() {
         run(
-                "collection create code --dimension 1 --metric dot --index o[].t={'type':'text','tokenizer':'code','scoring':true,'nested':'o'}");
+                "collection create -c code --dimension 1 --metric dot --index o[].t={'type':'text','tokenizer':'code','scoring':true,'nested':'o'}");
         run("upsert -c code `{'id':1,'payload':{'o':[{'t':'parseUrl of x'}]}} {'id':2,'payload':{'o':[{'t':'url'}]}}`");
 
-        assertThat(run("collection describe code"))
+        assertThat(run("collection describe -c code"))
                 .contains("'nested':'o','scoring':{'type':'bm25'}", "'tokenizer':'code'");
         assertThat(ids("search -c code --text URL")).containsExactly("2", "1");
         assertThat(ids("query -c code {'using':'o[].t','query':{'text':{'query':'URL','scoring':{'bm25':{'b':0}}}}}"))
@@ -131,7 +131,7 @@ class DataCommandsTest {
 
     @Test
     void atomicOptionRejectsAWriteThatExceedsALogEntry() throws IOException {
-        run("collection create whole --vector v=1:dot");
+        run("collection create -c whole --vector v=1:dot");
         String point = "{\"id\": 1, \"payload\": {\"text\": \"" + "x".repeat(3 << 20) + "\"}}\n";
         Path file = Files.writeString(directory.resolve("whole.jsonl"), point.repeat(3));
 
@@ -141,7 +141,7 @@ class DataCommandsTest {
 
     @Test
     void updatesApplyInOrderAndHonourConditions() {
-        run("collection create notes --vector v=1:dot");
+        run("collection create -c notes --vector v=1:dot");
         run("upsert -c notes [{'id':1,'payload':{'old':1}},{'id':2}]");
         String guard = " --if-version " + json("get -c notes 1").at("/0/version");
         run("update -c notes 1 --increment n=5 --set {'n':1} --increment n=2 --increment n=4 --append tags='a'"
@@ -166,18 +166,18 @@ class DataCommandsTest {
 
     @Test
     void outputOfDescribeAndScrollRecreatesCollection() throws IOException {
-        run("collection create copy --schema `"
-                + json("collection describe films").get("schema") + "`");
-        String points = run("collection scroll films --vectors --json");
+        run("collection create -c copy --schema `"
+                + json("collection describe -c films").get("schema") + "`");
+        String points = run("collection scroll -c films --vectors --json");
         run("upsert -c copy " + file("copy.jsonl", points));
-        assertThat(run("collection scroll copy --vectors --json").replaceAll("'version':\\d+", ""))
+        assertThat(run("collection scroll -c copy --vectors --json").replaceAll("'version':\\d+", ""))
                 .isEqualTo(points.replaceAll("'version':\\d+", ""));
 
         assertThat(run("collection alias live=films old=films")).contains("live -> films", "old -> films");
         assertThat(run("collection alias live=copy --drop old --json")).isEqualTo("{'live':'copy'}\n");
         assertThat(
                         run(
-                                "collection alter live --drop-vector words --drop-index year --vector s=sparse --default-ef 77"
+                                "collection alter -c live --drop-vector words --drop-index year --vector s=sparse --default-ef 77"
                                         + " --metadata {'owner':'me'} --index note={'type':'text','tokenizer':'prefix','min_token_len':2}"))
                 .contains(
                         "frames=2:dot:float16:multi",
@@ -189,8 +189,8 @@ class DataCommandsTest {
                         "live",
                         "3 points")
                 .doesNotContain("words", "year");
-        assertThat(run("collection alter live --expiry-field until")).contains("expiry", "until=datetime");
-        assertThat(run("collection alter live --drop-expiry --drop-index until"))
+        assertThat(run("collection alter -c live --expiry-field until")).contains("expiry", "until=datetime");
+        assertThat(run("collection alter -c live --drop-expiry --drop-index until"))
                 .doesNotContain("until");
     }
 
@@ -202,7 +202,7 @@ class DataCommandsTest {
                 "{'id':1," + vector + "}\n{'id':'" + SMALL_UUID + "','payload':{'a':{'b':2}}," + vector + "}\n");
         run("ingest " + rows + " -c wide --create --metric manhattan");
         assertThat(ids("search -c wide --id 1 --where a.b=2")).containsExactly(SMALL_UUID);
-        assertThat(run("collection changes wide")).contains(SMALL_UUID);
+        assertThat(run("collection changes -c wide")).contains(SMALL_UUID);
         run("ingest " + file("wide.csv", "2,".repeat(65_535) + "2\n") + " -c wide --first-id 0");
         run("delete -c wide " + SMALL_UUID);
         assertThat(ids("search -c wide --id 1")).containsExactly("1", "0");
@@ -219,16 +219,16 @@ class DataCommandsTest {
     @Test
     void recallRecommendsCommandThatSetsDefaultEf() {
         load("random", 2500, 96);
-        JsonNode report = json("collection recall random --samples 40 --ef 300,200,10 --target 0.9");
+        JsonNode report = json("collection recall -c random --samples 40 --ef 300,200,10 --target 0.9");
         // Random vectors are hard to search, which stored points as queries would conceal.
         assertThat(report.at("/results/0/recall").doubleValue()).isLessThan(0.9);
         assertThat(report.get("recommendedEf").toString()).as("%s", report).isEqualTo("200");
         run(report.get("command").stringValue().substring("grape ".length()));
         assertThat(run("search -c random --id 0")).contains("ef=200");
-        run("collection create bytes --vector v=2:euclidean:uint8");
+        run("collection create -c bytes --vector v=2:euclidean:uint8");
         run("upsert -c bytes {'id':1,'vector':{'v':[0,255]}}{'id':2,'vector':{'v':[255,0]}}{'id':3}");
-        assertThat(run("collection recall bytes --using v")).contains("over 2 queries");
-        assertThat(run("collection recall films --queries [[0,1],[2,2]]"))
+        assertThat(run("collection recall -c bytes --using v")).contains("over 2 queries");
+        assertThat(run("collection recall -c films --queries [[0,1],[2,2]]"))
                 .contains("over 2 queries", "every search exactly");
     }
 
@@ -250,13 +250,13 @@ class DataCommandsTest {
             2  | update -c films 1 --batch []                        | cannot be combined
             2  | search -c films --text a --ef 9                     | --ef has no effect
             1  | search -c films --id 3 --using words                | has no vector 'words'
-            2  | collection create x                                 | Missing vectors
-            2  | collection create x --vector v=3                    | DIMENSION:METRIC
-            2  | collection create x --schema {'vector':{'size':1}}  | did you mean
-            2  | collection alter films --drop-index yaer            | [genre, year]
-            2  | collection recall films --using words               | always exact
-            2  | collection recall films --ef 5                      | from k (10)
-            3  | collection recall films --where year=0              | no query has a neighbour
+            2  | collection create -c x                                 | Missing vectors
+            2  | collection create -c x --vector v=3                    | DIMENSION:METRIC
+            2  | collection create -c x --schema {'vector':{'size':1}}  | did you mean
+            2  | collection alter -c films --drop-index yaer            | [genre, year]
+            2  | collection recall -c films --using words               | always exact
+            2  | collection recall -c films --ef 5                      | from k (10)
+            3  | collection recall -c films --where year=0              | no query has a neighbour
             """)
     void invalidInputChangesNothing(int exitCode, String line, String message) {
         assertThat(run(exitCode, line)).contains(message);
@@ -271,9 +271,10 @@ class DataCommandsTest {
 
     @Test
     void commandsStayWithinTheirShardKey() {
-        assertThat(run("collection create tenants --dimension 1 --metric dot --sharding custom"))
+        assertThat(run("collection create -c tenants --dimension 1 --metric dot --sharding custom"))
                 .contains("sharding    custom");
-        assertThat(run("collection shard-keys tenants --create 1 --create '1'")).contains("Created 2 of 2");
+        assertThat(run("collection shard-keys -c tenants --create 1 --create '1'"))
+                .contains("Created 2 of 2");
         run("upsert -c tenants --shard-key 1 --shard-key '1' {'id':1,'vector':[1]}");
         assertThat(run("get -c tenants 1")).contains("key '1'", "key 1");
         assertThat(run(ExitCode.REJECTED, "search -c tenants --id 1")).contains("ambiguous", "--shard-key");
@@ -285,13 +286,13 @@ class DataCommandsTest {
         assertThat(run("get -c tenants 1")).contains("key '1'");
         assertThat(run(ExitCode.USAGE, "query -c tenants {'shard_key':'1'} --shard-key 1"))
                 .contains("remove one");
-        String listed = run("collection scroll tenants --vectors --json");
+        String listed = run("collection scroll -c tenants --vectors --json");
         assertThat(run("upsert -c tenants `" + listed + "`")).contains("replaced 2 of 2");
 
-        run(ExitCode.USAGE, "collection shard-keys tenants --delete 1");
-        run("collection shard-keys tenants --delete 1 --yes");
-        assertThat(run("collection shard-keys tenants")).isEqualTo("'1'\n");
-        assertThat(run("collection count tenants")).isEqualTo("1\n");
+        run(ExitCode.USAGE, "collection shard-keys -c tenants --delete 1");
+        run("collection shard-keys -c tenants --delete 1 --yes");
+        assertThat(run("collection shard-keys -c tenants")).isEqualTo("'1'\n");
+        assertThat(run("collection count -c tenants")).isEqualTo("1\n");
     }
 
     @ParameterizedTest
@@ -309,7 +310,7 @@ class DataCommandsTest {
         assertThat(run("ingest " + file("tenants.jsonl", rows.toString())
                         + " --create --metric dot --shard-key-column tenant -c " + source))
                 .contains("4,200 inserted, 0 replaced");
-        run("collection shard-keys " + source + " --create unused");
+        run("collection shard-keys -c " + source + " --create unused");
         Path exported = directory.resolve("keyed." + format);
         run("export -c " + source + " " + exported);
         run("ingest " + exported + " --create -c " + copy);
@@ -324,7 +325,7 @@ class DataCommandsTest {
     }
 
     private static List<String> contents(String collection) {
-        return run("collection scroll --vectors " + collection)
+        return run("collection scroll --vectors -c " + collection)
                 .replaceAll("version \\d+", "")
                 .lines()
                 .toList();
@@ -355,7 +356,7 @@ class DataCommandsTest {
         run(
                 ExitCode.CHECK_FAILED,
                 "ingest -c cells --create --shard-key-column tenant " + file("cells.csv", rows.toString()));
-        assertThat(run("collection shard-keys cells --json")).isEqualTo("[1,2,3,4,5,6,7,'007','acme','true']\n");
+        assertThat(run("collection shard-keys -c cells --json")).isEqualTo("[1,2,3,4,5,6,7,'007','acme','true']\n");
     }
 
     private static void load(String name, int points, int dimension) {

@@ -107,14 +107,14 @@ class GrapeCliTest {
     @CsvSource(delimiter = '|', textBlock = """
             ingest f -c x --create --metric l2                  | expected dot, cosine, euclidean or manhattan, but got 'l2'; use euclidean
             ingest f -c x --create --metric null_val            | expected dot, cosine, euclidean or manhattan
-            collection create x --dimension 2 --metric ip       | but got 'ip'; use dot
+            collection create -c x --dimension 2 --metric ip       | but got 'ip'; use dot
             ingest f -c a/b --create                            | invalid collection name 'a/b'
             ingest f -c x --id-column a --first-id 5            | --first-id has no effect with --id-column
             ingest f -c x --stall-timeout 0                     | --stall-timeout must be greater than 0, but is 0
             search -c x --id 1 --exact --ef 9                   | --ef has no effect with --exact
             search -c x --id 1 --min-score NaN                  | --min-score has no effect when it is NaN
-            collection scroll x --limit -1                      | --limit must be greater than 0, but is -1
-            collection changes x --from 0                       | --from must be greater than 0, but is 0
+            collection scroll -c x --limit -1                      | --limit must be greater than 0, but is -1
+            collection changes -c x --from 0                       | --from must be greater than 0, but is 0
             collection list --timeout 0                         | --timeout must be greater than 0, but is 0
             node drain 1 --no-wait --wait 5                     | --wait has no effect with --no-wait
             node drain 1 --cancel --wait 5                      | --wait has no effect with --cancel

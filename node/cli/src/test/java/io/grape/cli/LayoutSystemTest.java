@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.grape.cli.progress.LayoutPreview;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
@@ -118,7 +119,10 @@ class LayoutSystemTest {
     void changeNoticesItsReversalAndNeedsEveryNode() {
         try (GrapeClient client = startCluster(3)) {
             LayoutChange partition = client.admin().partition();
-            assertThat(partition.preview()).last().asString().startsWith("Warning:");
+            assertThat(LayoutPreview.lines(partition.preview()))
+                    .last()
+                    .asString()
+                    .startsWith("Warning:");
             partition.start();
             client.admin().unpartition().start();
             assertThatThrownBy(partition::poll).hasMessageContaining("reversed");
@@ -188,13 +192,13 @@ class LayoutSystemTest {
     }
 
     @Test
-    void settingPartitionsAutomaticallyAndRulesOutTheReverse() {
+    void settingPartitionsAutomaticallyUntilTheOperatorReversesThat() {
         settings.put("GRAPE_CLUSTER_REPLICAS", "1");
         settings.put("GRAPE_CLUSTER_AUTO_PARTITION", "true");
         try (GrapeClient client = startCluster(2)) {
             Wait.until("a second group", () -> client.groupIds().size() == 2);
-            assertThat(run(ExitCode.CONFIGURATION, "cluster unpartition"))
-                    .contains("cluster.auto-partition would partition");
+            assertThat(run(ExitCode.OK, "cluster unpartition")).contains("The cluster keeps full copies");
+            assertThat(client.admin().placement().layout()).isEqualTo(Layout.FULL_COPIES);
         }
     }
 

@@ -217,7 +217,7 @@ class ManyKeysSystemTest {
         keys.add(ANONYMOUS.key());
         KEYS.forEach(generated -> keys.add(generated.key()));
         Path file = directory.resolve("keys" + nodeId);
-        KeyFile.write(file, keys);
+        KeyFile.write(file, keys, null);
         return file;
     }
 

@@ -36,7 +36,7 @@ class OperatorCommandsSystemTest {
                 .withGroups(GroupSettings.defaults().withInitialGroups(1)))) {
 
             String[] create = {
-                "collection", "create", "words", "--dimension", "2", "--metric", "euclidean", "-e", endpoint
+                "collection", "create", "-c", "words", "--dimension", "2", "--metric", "euclidean", "-e", endpoint
             };
             assertThat(run(create)).as(err.toString()).isEqualTo(ExitCode.OK);
             assertThat(out.toString()).contains("words", "dimension    2", "EUCLIDEAN");
@@ -44,16 +44,18 @@ class OperatorCommandsSystemTest {
             assertThat(out.toString().strip())
                     .isEqualTo(
                             "[{\"name\":\"words\",\"dimension\":2,\"metric\":\"euclidean\",\"elementType\":\"float32\",\"points\":0}]");
-            assertThat(run("collection", "describe", "words", "--json", "-e", endpoint))
+            assertThat(run("collection", "describe", "-c", "words", "--json", "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
             assertThat(out.toString()).startsWith("{\"name\":\"words\"");
             assertThat(run("collections", "--json", "-e", endpoint)).isEqualTo(ExitCode.OK);
 
-            assertThat(run("collection", "count", "words", "-e", endpoint)).isEqualTo(ExitCode.OK);
+            assertThat(run("collection", "count", "-c", "words", "-e", endpoint))
+                    .isEqualTo(ExitCode.OK);
             assertThat(out.toString()).isEqualTo("0\n");
-            assertThat(run("collection", "compact", "words", "-e", endpoint)).isEqualTo(ExitCode.OK);
+            assertThat(run("collection", "compact", "-c", "words", "-e", endpoint))
+                    .isEqualTo(ExitCode.OK);
             assertThat(out.toString()).contains("Compacted words: 0 bytes before, 0 after", "group 1 on node 0");
-            assertThat(run("collection", "compact", "words", "--rebuild", "--json", "-e", endpoint))
+            assertThat(run("collection", "compact", "-c", "words", "--rebuild", "--json", "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
             assertThat(out.toString()).startsWith("{\"bytesBefore\":0,\"bytesAfter\":0,\"replicas\":[{\"group\":1");
             assertPurges(endpoint);
@@ -83,10 +85,11 @@ class OperatorCommandsSystemTest {
                     .isEqualTo(ExitCode.OK);
             assertThat(out.toString()).contains("entries committed per second");
 
-            assertThat(run("collection", "drop", "words", "-e", endpoint)).isEqualTo(ExitCode.USAGE);
-            assertThat(run("collection", "drop", "words", "--yes", "-e", endpoint))
+            assertThat(run("collection", "drop", "-c", "words", "-e", endpoint)).isEqualTo(ExitCode.USAGE);
+            assertThat(run("collection", "drop", "-c", "words", "--yes", "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
-            assertThat(run("collection", "describe", "words", "-e", endpoint)).isEqualTo(ExitCode.REJECTED);
+            assertThat(run("collection", "describe", "-c", "words", "-e", endpoint))
+                    .isEqualTo(ExitCode.REJECTED);
         }
     }
 
@@ -104,12 +107,23 @@ class OperatorCommandsSystemTest {
             assertThat(run("ingest", file.toString(), "-c", "films", "--create", "-e", endpoint))
                     .as(err.toString())
                     .isEqualTo(ExitCode.OK);
-            assertThat(run("collection", "count", "films", "--json", "-e", endpoint))
+            assertThat(run("collection", "count", "-c", "films", "--json", "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
             assertThat(out.toString()).contains("{\"points\":2,\"positions\":[{\"group\":1,\"index\":");
-            assertThat(run("collection", "scroll", "films", "-e", endpoint)).isEqualTo(ExitCode.OK);
+            assertThat(run("collection", "scroll", "-c", "films", "-e", endpoint))
+                    .isEqualTo(ExitCode.OK);
             assertThat(out.toString().lines()).hasSize(2).anyMatch(line -> line.startsWith(uuid + "  version "));
-            assertThat(run("collection", "scroll", "films", "--limit", "1", "--vectors", "--json", "-e", endpoint))
+            assertThat(run(
+                            "collection",
+                            "scroll",
+                            "-c",
+                            "films",
+                            "--limit",
+                            "1",
+                            "--vectors",
+                            "--json",
+                            "-e",
+                            endpoint))
                     .isEqualTo(ExitCode.OK);
             assertThat(out.toString().lines())
                     .singleElement()
@@ -120,36 +134,41 @@ class OperatorCommandsSystemTest {
                                     "\"vector\":[0.4472136,0.8944272]"));
             assertThat(run("node", "remove", "9", "-e", endpoint)).isEqualTo(ExitCode.CONFIGURATION);
             assertThat(err.toString()).contains("node 9 is not a cluster member");
-            assertThat(run("collection", "changes", "films", "--group", "9", "-e", endpoint))
-                    .isEqualTo(ExitCode.CONFIGURATION);
-            assertThat(err.toString()).contains("--group 9 is not a data group");
-            assertThat(run("collection", "changes", "films", "-e", endpoint)).isEqualTo(ExitCode.OK);
-            assertThat(out.toString()).contains("upserted  1 " + uuid);
-            assertThat(run(
-                            "collection",
-                            "changes",
-                            "films",
-                            "--group",
-                            "1",
-                            "--limit",
-                            "1",
-                            "--follow",
-                            "--json",
-                            "-e",
-                            endpoint))
-                    .isEqualTo(ExitCode.OK);
-            assertThat(out.toString()).contains("\"kind\":\"upserted\",\"ids\":[\"1\",\"" + uuid + "\"]");
+            assertChangesListBothIds(endpoint, uuid);
             assertThat(run("get", "-c", "films", uuid, "1", "--vectors", "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
             assertThat(out.toString()).contains(uuid + "  version", "[0.6,0.8]");
             assertThat(run("search", "-c", "films", "--id", uuid, "--filter-ids", uuid, "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
             assertThat(out.toString()).contains(uuid, "1 hits");
-            assertThat(run("collection", "rename", "films", "movies", "-e", endpoint))
+            assertThat(run("collection", "rename", "-c", "films", "movies", "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
             assertThat(run("delete", "-c", "movies", uuid, "-e", endpoint)).isEqualTo(ExitCode.OK);
             assertThat(out.toString()).contains("Deleted 1 of 1 points");
         }
+    }
+
+    private void assertChangesListBothIds(String endpoint, String uuid) {
+        assertThat(run("collection", "changes", "-c", "films", "--group", "9", "-e", endpoint))
+                .isEqualTo(ExitCode.CONFIGURATION);
+        assertThat(err.toString()).contains("--group 9 is not a data group");
+        assertThat(run("collection", "changes", "-c", "films", "-e", endpoint)).isEqualTo(ExitCode.OK);
+        assertThat(out.toString()).contains("upserted  1 " + uuid);
+        assertThat(run(
+                        "collection",
+                        "changes",
+                        "-c",
+                        "films",
+                        "--group",
+                        "1",
+                        "--limit",
+                        "1",
+                        "--follow",
+                        "--json",
+                        "-e",
+                        endpoint))
+                .isEqualTo(ExitCode.OK);
+        assertThat(out.toString()).contains("\"kind\":\"upserted\",\"ids\":[\"1\",\"" + uuid + "\"]");
     }
 
     @Test
@@ -180,7 +199,9 @@ class OperatorCommandsSystemTest {
             assertThat(run("status", "-e", endpoint, "--api-key-file", scoped.toString()))
                     .isEqualTo(ExitCode.REJECTED);
             assertThat(err.toString()).contains("FORBIDDEN");
-            String[] create = {"collection", "create", "words", "--dimension", "2", "--metric", "dot", "-e", endpoint};
+            String[] create = {
+                "collection", "create", "-c", "words", "--dimension", "2", "--metric", "dot", "-e", endpoint
+            };
             assertThat(run(concat(create, "--api-key-file", reader.toString()))).isEqualTo(ExitCode.REJECTED);
             assertThat(err.toString()).contains("FORBIDDEN", "CREATE_COLLECTION", "admin role");
             assertThat(run(concat(create, "--api-key-file", admin.toString()))).isEqualTo(ExitCode.OK);
@@ -270,9 +291,9 @@ class OperatorCommandsSystemTest {
     }
 
     private void assertPurges(String endpoint) {
-        assertThat(run("purge", "words", "-e", endpoint)).isEqualTo(ExitCode.OK);
+        assertThat(run("purge", "-c", "words", "-e", endpoint)).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains("Purged words on nodes [0]", "snapshots are not changed");
-        assertThat(run("purge", "wrods", "--json", "-e", endpoint)).isEqualTo(ExitCode.OK);
+        assertThat(run("purge", "-c", "wrods", "--json", "-e", endpoint)).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains("\"collectionExists\":false", "check the spelling");
     }
 }

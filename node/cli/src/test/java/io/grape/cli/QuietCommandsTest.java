@@ -60,9 +60,9 @@ class QuietCommandsTest {
                     .getFirst();
             for (String command : List.of(
                     "ingest in/import/zstd.parquet -c films --create --state state",
-                    "collection alter films --index title=text",
+                    "collection alter -c films --index title=text",
                     "export -c films films.parquet",
-                    "collection recall films -k 1 --samples 1",
+                    "collection recall -c films -k 1 --samples 1",
                     "backup create backups")) {
                 grape(ExitCode.OK, command + " -e " + endpoint);
             }

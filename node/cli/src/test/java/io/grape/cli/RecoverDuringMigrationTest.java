@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.cluster.recovery.ClusterRecovery;
+import io.grape.durability.checkpoint.StateCapture;
+import io.grape.durability.checkpoint.StoreSection;
+import io.grape.durability.recovery.StoredCheckpoints;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
 import io.grape.raft.core.membership.ConfigurationCodec;
@@ -14,10 +17,7 @@ import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.CatalogEntry;
-import io.grape.store.checkpoint.StateCapture;
-import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.store.recovery.StoredCheckpoints;
 import io.grape.store.state.StateCodec;
 import io.grape.store.state.StateLimits;
 import io.grape.store.storage.MappedStore;
@@ -62,7 +62,7 @@ class RecoverDuringMigrationTest {
     private void checkpoint(int groupId, long index, OwnedShards shards) {
         Path parent = StoredCheckpoints.directories(data, groupId).collections();
         StoreFactory stores = (id, columns) -> new MappedStore(
-                PointStore.open(PointStoreConfig.of(parent.resolve(Integer.toString(id)), columns, 8 << 20)));
+                PointStore.create(PointStoreConfig.of(parent.resolve(Integer.toString(id)), columns, 8 << 20)));
         try (var machine = new DataStateMachine(stores, new IgnoredReplies(), StateLimits.INITIAL, shards)) {
             machine.setCatalog(new CatalogEntry(7, 2, List.of(CollectionDefinition.of(1, "points", 2, Metric.DOT))));
             PointStore points = MappedStore.of(

@@ -10,6 +10,7 @@ import io.grape.model.query.RetrieveRequest;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.NodeEnvironment;
+import io.grape.node.TestEnvironments;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.testing.Wait;
 import io.grape.raft.core.BootstrapPolicy;
@@ -95,7 +96,7 @@ final class RecoveryFixture implements AutoCloseable {
 
     /** Makes the nodes that start from now on imitate a release with this feature version. */
     void setFeatureVersion(int version) {
-        release = release.withFeatureVersion(version);
+        release = TestEnvironments.withFeatureVersion(version);
     }
 
     void start(int... nodeIds) {

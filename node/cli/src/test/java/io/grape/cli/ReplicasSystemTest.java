@@ -25,6 +25,7 @@ import io.grape.node.config.NodeConfig;
 import io.grape.node.config.PlacementSettings;
 import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
+import io.grape.shards.planner.PlannerLimits;
 import io.grape.store.testing.TestPayloads;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -87,7 +88,7 @@ class ReplicasSystemTest {
                         TestSettings.operation(
                                 defaults.operation().http(),
                                 defaults.operation().security(),
-                                new BalanceSettings(false, 64, 0)))));
+                                new BalanceSettings(false, 64, 0, PlannerLimits.DEFAULT)))));
     }
 
     private void stop(int nodeId) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grape.client.GrapeClient;
-import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
+import io.grape.common.security.Principal;
 import io.grape.gateway.Gateway;
 import io.grape.node.config.ConfigPrinter;
 import io.grape.node.config.JoinedConfig;
@@ -115,7 +115,7 @@ class ServeSecurityTest {
     @Test
     void serverKeyWorksBesideAKeyFile() throws IOException {
         ApiKey.Generated reader = ApiKey.generate("reader", Role.READ, new SecureRandom());
-        KeyFile.write(directory.resolve("keys"), List.of(reader.key()));
+        KeyFile.write(directory.resolve("keys"), List.of(reader.key()), null);
         Map<String, String> environment = Map.of(ServerKey.VARIABLE, KEY);
         NodeConfig config = NodeConfigFile.parse("security: {keys-file: keys}", directory, environment);
         try (Authenticator keys = config.operation().security().openAuthenticator(AuditLog.disabled())) {

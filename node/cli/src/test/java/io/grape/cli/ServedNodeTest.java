@@ -63,7 +63,7 @@ class ServedNodeTest {
     @Test
     void portConflictIsReportedAndLeaksNoThreads() throws Exception {
         Path keys = directory.resolve("keys.yaml");
-        KeyFile.write(keys, List.of());
+        KeyFile.write(keys, List.of(), null);
         Set<Thread> before = Thread.getAllStackTraces().keySet();
         try (ServerSocket occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             NodeConfig config = NodeConfigFile.single(

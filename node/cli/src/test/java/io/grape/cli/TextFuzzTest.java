@@ -147,7 +147,8 @@ class TextFuzzTest {
                 file,
                 List.of(
                         ApiKey.generate("one", Role.READ, new SecureRandom()).key(),
-                        ApiKey.generate("two", Role.ADMIN, new SecureRandom()).key()));
+                        ApiKey.generate("two", Role.ADMIN, new SecureRandom()).key()),
+                null);
         fuzz(Files.readString(file), KeyFile::read);
     }
 

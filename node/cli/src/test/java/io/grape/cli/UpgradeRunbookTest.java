@@ -11,7 +11,7 @@ import io.grape.codecs.FeatureVersion;
 import io.grape.model.Point;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
-import io.grape.node.NodeEnvironment;
+import io.grape.node.TestEnvironments;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.testing.Wait;
 import io.grape.raft.core.BootstrapPolicy;
@@ -99,7 +99,7 @@ class UpgradeRunbookTest {
         nodes.stop(2);
         assertThatThrownBy(() -> {
                     try (GrapeNode old = GrapeNode.launch(
-                            config, BootstrapPolicy.ALL_MEMBERS, NodeEnvironment.DEFAULT.withFeatureVersion(OLD))) {
+                            config, BootstrapPolicy.ALL_MEMBERS, TestEnvironments.withFeatureVersion(OLD))) {
                         old.awaitShutdown();
                     }
                 })

@@ -26,12 +26,12 @@ class UsersTextTest {
                 .put("id", 1)
                 .set("vector", Trees.fromJson("[1]")));
         try (var _ = EmbeddedGrape.start(config)) {
-            run("collection", "create", TEXT, "--dimension=1", "--metric=dot", endpoint);
+            run("collection", "create", "-c", TEXT, "--dimension=1", "--metric=dot", endpoint);
             run("upsert", "-c", TEXT, point, endpoint);
 
             assertThat(List.of(
                             run("collection", "list", endpoint),
-                            run("collection", "describe", TEXT, endpoint),
+                            run("collection", "describe", "-c", TEXT, endpoint),
                             run("get", "-c", TEXT, "1", endpoint),
                             run("get", "-c", TEXT + "-missing", "1", endpoint),
                             run("search", "-c", "a", "--ef", TEXT, endpoint)))

@@ -30,11 +30,14 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.node.GrapeNode;
 import io.grape.node.TestNode;
+import io.grape.platform.RateLimiter;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
 import io.grape.store.config.NodeLimits;
 import java.io.IOException;
@@ -257,6 +260,19 @@ class IngestTest {
                 .as("%s", err)
                 .isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains("\"points\":900").contains("\"searchP99Ms\":");
+    }
+
+    @Test
+    void probeOutlivesASearchThatCannotBeSent() {
+        CollectionInfo keyed = client.createCollection(
+                        "probed", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY))
+                .info();
+        LatencyBudget budget = new LatencyBudget(1_000_000, 1000);
+
+        try (SearchProbe probe = new SearchProbe(client, keyed, budget, new RateLimiter(1000, 1), () -> 0)) {
+            probe.setQuery(new float[] {Float.NaN});
+            Wait.until("a complete window", () -> probe.lastP99Ns() > 0);
+        }
     }
 
     private static List<Point> points(String collection) {

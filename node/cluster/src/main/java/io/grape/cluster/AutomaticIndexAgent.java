@@ -4,7 +4,7 @@ import io.grape.codecs.sbe.AutomaticIndexReportDecoder;
 import io.grape.codecs.sbe.AutomaticIndexReportEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.query.index.StoreIndex;
+import io.grape.engine.index.StoreIndex;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;

@@ -4,7 +4,7 @@ import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.RemoveDroppedEncoder;
-import io.grape.query.trace.PlanText;
+import io.grape.engine.trace.PlanText;
 import io.grape.store.capacity.NodeBudget;
 import io.grape.store.capacity.NodeResources;
 import io.grape.store.catalog.Catalog;

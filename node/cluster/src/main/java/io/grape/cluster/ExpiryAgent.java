@@ -7,7 +7,6 @@ import io.grape.store.expiry.ExpiryBatch;
 import io.grape.store.expiry.ExpiryScan;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.PerReplica;
-import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.List;
 import java.util.Optional;
@@ -141,10 +140,7 @@ public final class ExpiryAgent implements Agent {
             try {
                 return isAnyDue(current, nowNs) && runRound(current, nowNs);
             } catch (VectorsException ex) {
-                if (ex.reason() != Reason.STORE_CLOSED
-                        && !group.state().quarantine().enterIfCorrupt(ex)) {
-                    throw ex;
-                }
+                group.state().quarantine().absorb(ex);
                 // The store has left the catalog, or the replica is now quarantined.
                 return false;
             }

@@ -7,7 +7,6 @@ import io.grape.raft.core.quorum.Quorum;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,12 +55,8 @@ public final class MemberRepair {
             return false;
         }
         Membership members = group.membership();
-        List<Integer> voters = IntStream.range(0, members.incomingCount())
-                .mapToObj(members::incoming)
-                .toList();
-        List<Integer> learners = IntStream.range(0, members.learnerCount())
-                .mapToObj(members::learner)
-                .toList();
+        List<Integer> voters = members.incomingVoters();
+        List<Integer> learners = members.learners();
         int nodeId = Stream.concat(learners.stream(), voters.stream())
                 .filter(node -> isDamaged(node, nowNs))
                 .findFirst()
@@ -71,7 +66,9 @@ public final class MemberRepair {
                         && (!hasHealthyMajority(voters, nodeId, nowNs) || isRepairing(wanted, nowNs)))) {
             return false;
         }
-        Membership target = Membership.of(without(voters, nodeId), without(learners, nodeId));
+        voters.removeIf(node -> node == nodeId);
+        learners.removeIf(node -> node == nodeId);
+        Membership target = Membership.of(voters, learners);
         if (group.changeMembership(target, group.configurationIndex(), nowNs) < 0) {
             return false;
         }
@@ -118,9 +115,5 @@ public final class MemberRepair {
 
     private boolean isDamaged(int nodeId, long nowNs) {
         return isQuarantined.test(nodeId) || group.hasLostStorage(nodeId, nowNs);
-    }
-
-    private static List<Integer> without(List<Integer> nodes, int nodeId) {
-        return nodes.stream().filter(node -> node != nodeId).toList();
     }
 }

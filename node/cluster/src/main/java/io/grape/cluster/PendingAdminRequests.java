@@ -55,12 +55,6 @@ public final class PendingAdminRequests<S> {
         pending.add(new PendingRequest<>(requester, isApplied, onApplied, nowNs));
     }
 
-    /** Returns whether no requests are pending. */
-    @HotPath
-    public boolean isEmpty() {
-        return pending.isEmpty();
-    }
-
     /**
      * Acknowledges applied requests, and fails those that timed out or were interrupted by a leader change.
      *
@@ -69,7 +63,12 @@ public final class PendingAdminRequests<S> {
      * @param nowNs monotonic time in nanoseconds
      * @return the number of requests completed
      */
+    @HotPath
     public int complete(S state, boolean isLeader, long nowNs) {
+        return pending.isEmpty() ? 0 : completeAll(state, isLeader, nowNs);
+    }
+
+    private int completeAll(S state, boolean isLeader, long nowNs) {
         int sizeBefore = pending.size();
         pending.removeIf(request -> {
             if (request.isApplied().test(state)) {

@@ -2,11 +2,11 @@ package io.grape.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.engine.index.PayloadIndexer;
+import io.grape.engine.index.PayloadSearcher;
+import io.grape.engine.index.StoreIndex;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.where.WhereParser;
-import io.grape.query.index.PayloadIndexer;
-import io.grape.query.index.PayloadSearcher;
-import io.grape.query.index.StoreIndex;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.Statuses;
 import io.grape.shards.ShardRouter;
@@ -22,8 +22,8 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.StoreView;
+import io.grape.vectors.search.WorkMeter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

@@ -22,7 +22,7 @@ import io.grape.store.expiry.ExpiryScan;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.request.Requests;
 import io.grape.store.testing.StateMachineFixture;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

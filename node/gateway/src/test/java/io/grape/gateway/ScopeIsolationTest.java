@@ -10,6 +10,8 @@ import io.grape.client.GrapeClient;
 import io.grape.client.RowTransfer;
 import io.grape.client.bulk.EncodedRow;
 import io.grape.client.bulk.PointBatch;
+import io.grape.client.callback.GetOptions;
+import io.grape.client.callback.IdList;
 import io.grape.client.callback.SearchOptions;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Position;
@@ -29,6 +31,7 @@ import io.grape.gateway.grpc.GrpcAttacks;
 import io.grape.gateway.http.Route;
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKey;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.SchemaChange;
@@ -209,6 +212,20 @@ abstract class ScopeIsolationTest {
         scopes.assertHarmless(operation.name(), replies);
     }
 
+    private static List<UnaryOperator<ClientRequest>> lookups(CollectionInfo theirs) {
+        return List.of(
+                r -> r.get(theirs, new long[] {1}, true),
+                r -> r.get(theirs, new IdList().add(1), GetOptions.DEFAULT.withPayload()));
+    }
+
+    private static List<UnaryOperator<ClientRequest>> searches(CollectionInfo theirs) {
+        SearchOptions filtered = SearchOptions.DEFAULT.where(Filter.hasId(1)).withPayload();
+        return List.of(
+                r -> r.search(theirs, new float[] {1}, 1, SearchOptions.DEFAULT),
+                r -> r.search(theirs, new float[] {1}, 1, filtered),
+                r -> r.search(theirs, new float[] {1}, 1, filtered.withShardKey(ShardKey.of("a"))));
+    }
+
     /** Has no default, so that a new operation does not compile without its attacks. */
     private List<UnaryOperator<ClientRequest>> attacks(Operation operation, CollectionInfo theirs) {
         CollectionInfo mine = scopes.attacker.fixedCollection("mine").info();
@@ -225,8 +242,8 @@ abstract class ScopeIsolationTest {
                                 List.of(new Update.Delete(Selector.where(Filter.all()))),
                                 1 << 20)
                         .toGroup(1));
-            case GET -> List.of(r -> r.get(theirs, ids, true));
-            case SEARCH -> List.of(r -> r.search(theirs, new float[] {1}, 1, SearchOptions.DEFAULT));
+            case GET -> lookups(theirs);
+            case SEARCH -> searches(theirs);
             case QUERY ->
                 List.of(r -> r.query(theirs, StageCodec.encode(List.of(new Stage.Count(Filter.all(), null)))));
             case EXPORT_ROWS -> List.of(r -> r.exportRows(theirs, range));

@@ -164,7 +164,7 @@ class SecuredClusterTest {
         List<ApiKey> keys = new ArrayList<>(KeyFile.read(directory.resolve("keys")));
         ApiKey.Generated replacement = ApiKey.generate("new", Role.READ, new SecureRandom());
         keys.replaceAll(key -> key.role() == Role.READ ? replacement.key() : key);
-        KeyFile.write(directory.resolve("keys"), keys);
+        KeyFile.write(directory.resolve("keys"), keys, null);
         Wait.until(
                 "the key file to be reloaded",
                 () -> status(new Route("GET", "/migrations", Access.READ_CLUSTER, null), cluster.key(Role.READ)) == 401

@@ -2,9 +2,9 @@ package io.grape.gateway;
 
 import io.grape.client.ClientConfig;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Host;

@@ -1,7 +1,7 @@
 package io.grape.node;
 
+import io.grape.durability.checkpoint.CheckpointDirectory;
 import io.grape.store.capacity.NodeBudget;
-import io.grape.store.checkpoint.CheckpointDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.grape.node;
 
 import io.grape.cluster.monitor.ClusterClock;
 import io.grape.cluster.monitor.ExpectedTime;
+import io.grape.durability.checkpoint.CheckpointDirectory;
 import io.grape.platform.file.DurableFile;
-import io.grape.store.checkpoint.CheckpointDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.grape.node;
 
-import io.grape.codecs.PrivateFiles;
+import io.grape.common.PrivateFiles;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.SecuritySettings;
 import io.grape.server.security.Authenticator;

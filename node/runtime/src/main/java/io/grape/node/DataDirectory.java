@@ -1,16 +1,19 @@
 package io.grape.node;
 
 import io.grape.cluster.recovery.ClusterRecovery;
-import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
+import io.grape.common.PrivateFiles;
+import io.grape.durability.checkpoint.GroupDirectories;
+import io.grape.durability.recovery.StoredCheckpoints;
 import io.grape.node.config.NodeConfig;
+import io.grape.platform.Checksums;
+import io.grape.platform.file.Directories;
 import io.grape.platform.file.DurableFile;
 import io.grape.platform.file.IoErrors;
 import io.grape.platform.file.LockFile;
 import io.grape.raft.journal.JournalSet;
-import io.grape.store.recovery.StoredCheckpoints;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -23,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * damaged-N/      the journals and identity that were set aside at start N; damaged.tmp/ until that is complete
  * </pre>
  *
- * <p>Members of a restored cluster also have a {@link io.grape.store.recovery.ClusterIdentity} file.
+ * <p>Members of a restored cluster also have a {@link io.grape.durability.recovery.ClusterIdentity} file.
  *
  * <p>The storage id (key {@code disk}) is generated randomly when the directory is created. Raft membership is bound
  * to it, so a wiped or replaced directory cannot pass for the original under the same node id. The incarnation
@@ -232,13 +234,11 @@ public final class DataDirectory implements AutoCloseable {
         if (Files.exists(identityFile(path)) || !Files.isDirectory(journal)) {
             return;
         }
-        try (Stream<Path> journalFiles = Files.list(journal)) {
-            if (journalFiles.anyMatch(Files::isRegularFile)) {
-                throw new GrapeException(
-                        ErrorCode.DATA_CORRUPT,
-                        identityFile(path)
-                                + " is missing; restore the file, or move the directory aside and rebuild the node from its peers");
-            }
+        if (Directories.list(journal).stream().anyMatch(Files::isRegularFile)) {
+            throw new GrapeException(
+                    ErrorCode.DATA_CORRUPT,
+                    identityFile(path)
+                            + " is missing; restore the file, or move the directory aside and rebuild the node from its peers");
         }
     }
 
@@ -263,12 +263,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static boolean hasEntries(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return false;
-        }
-        try (Stream<Path> entries = Files.list(directory)) {
-            return entries.findAny().isPresent();
-        }
+        return Files.isDirectory(directory) && !Directories.list(directory).isEmpty();
     }
 
     static FaultException cannotOpen(Path path, IOException cause) {
@@ -389,7 +384,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     static String withChecksum(String text) {
-        return text + CRC_PREFIX + crc(text) + "\n";
+        return Checksums.withCrcLine(text, StandardCharsets.ISO_8859_1);
     }
 
     private static boolean hasValidChecksum(String text) {
@@ -413,12 +408,6 @@ public final class DataDirectory implements AutoCloseable {
     /** Generates a positive id from 59 random bits, which fits in the 18 digits that {@link #parseLong} accepts. */
     private static long generateStorageId() {
         return 1 + (new SecureRandom().nextLong() >>> 5);
-    }
-
-    private static String crc(String text) {
-        CRC32C crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
-        return Long.toString(crc.getValue());
     }
 
     private static Map<String, String> readIdentity(Path file) throws IOException {
@@ -454,11 +443,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns the directories of the journals that were set aside as damaged. */
     List<Path> damagedJournals() throws IOException {
-        try (Stream<Path> children = Files.list(path)) {
-            return children.filter(child -> child.getFileName().toString().startsWith("damaged"))
-                    .sorted()
-                    .toList();
-        }
+        return Directories.list(path, name -> name.startsWith("damaged"));
     }
 
     /** Returns the journal directory. */
@@ -469,11 +454,6 @@ public final class DataDirectory implements AutoCloseable {
     /** Returns the parent directory of all groups' collection stores. */
     public Path collections() {
         return path.resolve("collections");
-    }
-
-    /** Returns the directory of a group's collection stores. */
-    public Path collections(int groupId) {
-        return collections().resolve(Integer.toString(groupId));
     }
 
     /** Returns the ids of the groups that have a checkpoint directory, in ascending order. */
@@ -490,9 +470,9 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns a group's checkpoint directory. */
-    public Path checkpoints(int groupId) {
-        return path.resolve("checkpoints").resolve(Integer.toString(groupId));
+    /** Returns the directories of a group's checkpoints and stores. */
+    public GroupDirectories directories(int groupId) {
+        return StoredCheckpoints.directories(path, groupId);
     }
 
     /** Returns the current incarnation, which is 1 on the first start. */

@@ -2,7 +2,7 @@ package io.grape.node;
 
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
-import io.grape.codecs.FaultException;
+import io.grape.common.FaultException;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.file.IoErrors;
 import io.grape.transport.FreePorts;

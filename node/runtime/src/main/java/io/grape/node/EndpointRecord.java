@@ -1,14 +1,15 @@
 package io.grape.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grape.platform.Checksums;
 import io.grape.platform.file.DurableFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +27,7 @@ record EndpointRecord(int nodeId, String endpoint, int moves, boolean isSupersed
 
     private static final Logger LOG = LoggerFactory.getLogger(EndpointRecord.class);
     private static final Pattern FORMAT =
-            Pattern.compile("(node=(\\d+)\nendpoint=(.+)\nmoves=(\\d+)\nsuperseded=(true|false)\n)crc=(\\d+)\n");
+            Pattern.compile("(node=(\\d+)\nendpoint=(.+)\nmoves=(\\d+)\nsuperseded=(true|false)\n)crc=\\d+\n");
 
     /** Reads the record. A corrupt one counts as missing, because the other members can confirm the endpoint. */
     static Optional<EndpointRecord> read(Path dataDirectory) {
@@ -35,8 +36,8 @@ record EndpointRecord(int nodeId, String endpoint, int moves, boolean isSupersed
             return Optional.empty();
         }
         try {
-            Matcher fields = FORMAT.matcher(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
-            if (!fields.matches() || !fields.group(6).equals(crc(fields.group(1)))) {
+            Matcher fields = FORMAT.matcher(new String(Files.readAllBytes(file), UTF_8));
+            if (!fields.matches() || !fields.group().equals(Checksums.withCrcLine(fields.group(1), UTF_8))) {
                 LOG.error("Endpoint file corrupt, recording the endpoint again. Check the disk: file={}", file);
                 return Optional.empty();
             }
@@ -55,15 +56,9 @@ record EndpointRecord(int nodeId, String endpoint, int moves, boolean isSupersed
         String text = "node=" + nodeId + "\nendpoint=" + endpoint + "\nmoves=" + moves + "\nsuperseded=" + isSuperseded
                 + "\n";
         try {
-            DurableFile.replace(dataDirectory, FILE, StandardCharsets.UTF_8.encode(text + "crc=" + crc(text) + "\n"));
+            DurableFile.replace(dataDirectory, FILE, UTF_8.encode(Checksums.withCrcLine(text, UTF_8)));
         } catch (IOException ex) {
             throw DataDirectory.cannotOpen(dataDirectory, ex);
         }
-    }
-
-    private static String crc(String text) {
-        CRC32C crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.UTF_8));
-        return Long.toString(crc.getValue());
     }
 }

@@ -1,8 +1,14 @@
 package io.grape.node;
 
-import io.grape.codecs.FaultException;
+import io.grape.common.FaultException;
+import io.grape.durability.CollectionStores;
+import io.grape.durability.checkpoint.CheckpointCounter;
+import io.grape.durability.replica.CheckpointResources;
+import io.grape.durability.replica.GroupCheckpoints;
+import io.grape.durability.replica.MissingLogCheck;
 import io.grape.node.assembly.LocalReplicas;
 import io.grape.node.assembly.ReplicaStorage;
+import io.grape.platform.Counters;
 import io.grape.platform.CpuAffinity;
 import io.grape.platform.file.DurableFile;
 import io.grape.raft.core.RaftGroup;
@@ -11,12 +17,11 @@ import io.grape.raft.core.membership.Membership;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.pipeline.ApplyAgent;
 import io.grape.raft.pipeline.GroupSlot;
+import io.grape.reads.control.Purger;
+import io.grape.server.metrics.ReplyRecorder;
+import io.grape.server.session.ReplyPublisher;
+import io.grape.server.session.SessionRegistry;
 import io.grape.shards.replicas.GroupReplicas;
-import io.grape.store.CollectionStores;
-import io.grape.store.checkpoint.CheckpointCounters;
-import io.grape.store.query.Purger;
-import io.grape.store.replica.GroupCheckpoints;
-import io.grape.store.replica.MissingLogCheck;
 import io.grape.store.request.Replies;
 import io.grape.store.state.StateMachine;
 import io.grape.store.storage.StoreFactory;
@@ -31,7 +36,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 
 /** Keeps each replica in two directories, for its checkpoints and its stores. Thread-safe; close it after the threads. */
@@ -43,28 +47,33 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
 
     private final DataDirectory data;
     private final CollectionStores stores;
-    private final Wiring wiring;
+    private final StorageOpener node;
+    private final SessionRegistry sessions;
+    private final CheckpointResources shared;
+    /** By pipeline, for the replies of its apply thread. */
+    private final List<ReplyRecorder> recorders;
+
     private final ExecutorService files;
     private final Purger purger;
     private final Map<Integer, FileHandle> open = new ConcurrentSkipListMap<>();
 
-    /** Connects a replica to the rest of the node. */
-    interface Wiring {
-        Replies replies(int groupId, LocalReplicas owner);
-
-        GroupCheckpoints.Setup checkpoints(int groupId, StateMachine state, Journal journal, boolean isOnlyCopy);
-
-        /** Reports that all records of a group are lost, and returns the exception to throw. */
-        FaultException onLogLost(FaultException failure);
-    }
-
-    FileReplicaStorage(int nodeId, DataDirectory data, CollectionStores stores, List<Journal> journals, Wiring wiring) {
-        this.data = data;
+    FileReplicaStorage(
+            StorageOpener node,
+            CollectionStores stores,
+            SessionRegistry sessions,
+            List<Journal> journals,
+            CheckpointResources shared) {
+        this.node = node;
+        this.data = node.data();
         this.stores = stores;
-        this.wiring = wiring;
+        this.sessions = sessions;
+        this.shared = shared;
+        this.recorders = journals.stream()
+                .map(_ -> sessions.requestMetrics().newRecorder())
+                .toList();
         this.purger = new NodePurger(data, this::checkpointsByGroup, journals);
-        this.files =
-                Executors.newSingleThreadExecutor(CpuAffinity.unboundThreads("grape-" + nodeId + "-replica-files"));
+        this.files = Executors.newSingleThreadExecutor(
+                CpuAffinity.unboundThreads("grape-" + node.config().nodeId() + "-replica-files"));
     }
 
     @Override
@@ -77,8 +86,8 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
         return CompletableFuture.runAsync(
                 () -> {
                     try {
-                        DurableFile.createDirectories(data.checkpoints(groupId));
-                        DurableFile.createDirectories(data.collections(groupId));
+                        DurableFile.createDirectories(data.directories(groupId).manifests());
+                        DurableFile.createDirectories(data.directories(groupId).collections());
                     } catch (IOException ex) {
                         throw new UncheckedIOException(ex);
                     }
@@ -88,20 +97,26 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
 
     @Override
     public Handle open(int groupId, LocalReplicas owner, BiFunction<StoreFactory, Replies, StateMachine> newState) {
-        StateMachine state = newState.apply(stores.factoryFor(groupId), wiring.replies(groupId, owner));
+        Journal journal = owner.journalOf(groupId);
+        var replies = new ReplyPublisher(
+                sessions,
+                groupId,
+                owner::tableEpoch,
+                recorders.get(journal.config().pipelineId()));
+        replies.setDisk(node.telemetry().budget().disk());
+        StateMachine state = newState.apply(stores.factoryFor(groupId), replies);
         try {
             stores.setQuarantine(groupId, state.quarantine());
-            Journal journal = owner.journalOf(groupId);
             int nodeId = journal.config().nodeId();
             GroupReplicas placement = owner.cluster().replicas().group(groupId);
             // The target of a pending move may have received nothing yet.
             boolean isOnlyCopy = placement != null && placement.voters().equals(List.of(nodeId));
 
-            GroupCheckpoints.Setup setup = wiring.checkpoints(groupId, state, journal, isOnlyCopy);
+            GroupCheckpoints.Setup setup = checkpointSetup(groupId, state, journal, isOnlyCopy);
             try {
                 MissingLogCheck.check(setup, placement, nodeId);
             } catch (FaultException ex) {
-                throw wiring.onLogLost(ex);
+                throw node.journalOpener().onFailure(ex);
             }
             var handle = new FileHandle(setup, GroupCheckpoints.open(setup));
             open.put(groupId, handle);
@@ -114,6 +129,24 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
             CloseHelper.close(ex::addSuppressed, state);
             throw ex;
         }
+    }
+
+    private GroupCheckpoints.Setup checkpointSetup(
+            int groupId, StateMachine state, Journal journal, boolean isOnlyCopy) {
+        return new GroupCheckpoints.Setup(
+                data.directories(groupId),
+                state,
+                stores,
+                journal,
+                journal.group(groupId),
+                Membership.ofVoters(node.initialVoters(groupId)),
+                node.config().checkpointPolicy(groupId),
+                shared,
+                journal.isForRepair() && !isOnlyCopy,
+                node.environment().clock(),
+                node.fatalHandler()::stop,
+                step -> NodeTelemetry.recordCheckpointStep(groupId, step),
+                "grape-" + node.config().nodeId() + "-checkpoint-" + groupId);
     }
 
     @Override
@@ -163,16 +196,13 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
         }
 
         @Override
-        public CheckpointCounters counters() {
+        public Counters<CheckpointCounter> counters() {
             return checkpoints.counters();
         }
 
         @Override
         public List<Integer> initialVoters() {
-            Membership members = setup.initialMembers();
-            return IntStream.range(0, members.incomingCount())
-                    .mapToObj(members::incoming)
-                    .toList();
+            return setup.initialMembers().incomingVoters();
         }
 
         @Override

@@ -2,16 +2,17 @@ package io.grape.node;
 
 import io.grape.client.ClientConfig;
 import io.grape.cluster.MemberConfig;
-import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReason;
+import io.grape.common.FaultException;
 import io.grape.node.assembly.LocalReplicas;
 import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.BootstrapPolicy;
+import io.grape.reads.points.QueryCounter;
 import io.grape.server.metrics.ApiMetrics;
+import io.grape.server.metrics.IngressCounter;
 import io.grape.server.status.StatusPages;
-import io.grape.store.checkpoint.CheckpointCounters;
 import io.grape.store.group.HostedGroups;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -21,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -159,12 +159,12 @@ public final class GrapeNode implements AutoCloseable {
 
     /** Adds a request that a gateway rejected for a missing or invalid key to the node's metrics. Thread-safe. */
     public void countAuthenticationFailure() {
-        telemetry.gatewayAuthenticationFailures().increment();
+        telemetry.requests().ingress().increment(IngressCounter.AUTHENTICATION_FAILURES);
     }
 
     /** Adds a read that a gateway rejected because of overload to the node's metrics. Thread-safe. */
     public void countShedRead() {
-        telemetry.gatewayShedReads().increment();
+        requireStarted().node().queries().counters().increment(QueryCounter.SHED);
     }
 
     /** Returns the metrics in which a gateway records its requests. Thread-safe. */
@@ -194,11 +194,6 @@ public final class GrapeNode implements AutoCloseable {
         return requireStarted().replicas();
     }
 
-    /** Returns the checkpoint counters of a local group. */
-    CheckpointCounters checkpointCounters(int groupId) {
-        return replicas().get(groupId).view().checkpoints();
-    }
-
     /**
      * Returns the media driver's directory, through which clients on the same machine can connect over shared memory.
      */
@@ -219,7 +214,7 @@ public final class GrapeNode implements AutoCloseable {
 
     /** Returns the endpoint of each member by node id, as this node announces them to clients. */
     public Map<Integer, String> memberEndpoints() {
-        return requireStarted().nodes().members().stream()
+        return requireStarted().node().nodes().members().stream()
                 .collect(Collectors.toMap(MemberConfig::nodeId, MemberConfig::endpoint));
     }
 
@@ -266,11 +261,8 @@ public final class GrapeNode implements AutoCloseable {
      * for the node's threads and release memory that they are still reading.
      */
     private @Nullable RuntimeException closeAll() {
-        AtomicReference<@Nullable RuntimeException> closeFailure = new AtomicReference<>();
         Executor closeThread = task -> new Thread(task, "grape-" + config.nodeId() + "-close").start();
-        CompletableFuture.runAsync(() -> closeFailure.set(closeInOrder()), closeThread)
-                .join();
-        return closeFailure.get();
+        return CompletableFuture.supplyAsync(this::closeInOrder, closeThread).join();
     }
 
     private @Nullable RuntimeException closeInOrder() {

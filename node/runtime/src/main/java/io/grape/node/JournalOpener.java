@@ -2,8 +2,10 @@ package io.grape.node;
 
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.ReplicaView;
-import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
+import io.grape.durability.checkpoint.Checkpoint;
+import io.grape.durability.recovery.StoredCheckpoints;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.PlacementSettings;
 import io.grape.platform.file.FileOps;
@@ -21,10 +23,7 @@ import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
-import io.grape.store.checkpoint.Checkpoint;
-import io.grape.store.checkpoint.GroupDirectories;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.recovery.StoredCheckpoints;
 import io.grape.store.state.StateCodec;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -197,13 +196,7 @@ record JournalOpener(NodeConfig config, DataDirectory data, FileOps files, Shard
     }
 
     private int fewestVoters(Membership members) {
-        List<Integer> incoming = IntStream.range(0, members.incomingCount())
-                .mapToObj(members::incoming)
-                .toList();
-        List<Integer> outgoing = IntStream.range(0, members.outgoingCount())
-                .mapToObj(members::outgoing)
-                .toList();
-        return Math.min(sizeIfVoter(incoming), sizeIfVoter(outgoing));
+        return Math.min(sizeIfVoter(members.incomingVoters()), sizeIfVoter(members.outgoingVoters()));
     }
 
     private int sizeIfVoter(List<Integer> voters) {
@@ -254,7 +247,7 @@ record JournalOpener(NodeConfig config, DataDirectory data, FileOps files, Shard
     }
 
     private Optional<Checkpoint> checkpoint(int groupId) {
-        return StoredCheckpoints.newest(new GroupDirectories(data.checkpoints(groupId), data.collections(groupId)));
+        return StoredCheckpoints.newest(data.directories(groupId));
     }
 
     private boolean hasOtherVoters(Membership members) {

@@ -7,9 +7,13 @@ import io.grape.cluster.health.PipelineProbe;
 import io.grape.cluster.monitor.ExpectedTime;
 import io.grape.cluster.monitor.SlowNodeDetector;
 import io.grape.cluster.placement.PlacementPolicy;
-import io.grape.codecs.LocalLink;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.HealthReportDecoder;
+import io.grape.durability.CollectionStores;
+import io.grape.durability.Scrubber;
+import io.grape.durability.recovery.ClusterIdentity;
+import io.grape.engine.trace.RequestTracer;
+import io.grape.model.stage.LocalLink;
 import io.grape.node.StorageOpener.Storage;
 import io.grape.node.assembly.AssemblySettings;
 import io.grape.node.assembly.LocalReplicas;
@@ -19,7 +23,7 @@ import io.grape.node.config.JoinedConfig;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.PlacementSettings;
 import io.grape.node.config.ThreadingMode;
-import io.grape.query.trace.RequestTracer;
+import io.grape.platform.Counters;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.raft.core.RaftLimits;
 import io.grape.raft.journal.Journal;
@@ -32,40 +36,33 @@ import io.grape.raft.pipeline.InboundRing;
 import io.grape.raft.pipeline.JournalMaintenance;
 import io.grape.raft.pipeline.PipelineConfig;
 import io.grape.raft.pipeline.ReadySlots;
+import io.grape.reads.control.ControlContext;
+import io.grape.reads.control.NodeIdentity;
+import io.grape.reads.points.LocalWorkers;
+import io.grape.reads.points.QueryContext;
+import io.grape.reads.points.QueryPool;
+import io.grape.reads.points.QueryWorker;
 import io.grape.server.ClusterIdFilter;
-import io.grape.server.ClusterNodes;
 import io.grape.server.EndpointAnnouncer;
 import io.grape.server.PeerDiscovery;
 import io.grape.server.PeerLink;
 import io.grape.server.embedding.EmbeddingEndpoint;
-import io.grape.server.ingress.InboundAgent;
 import io.grape.server.ingress.LocalReads;
 import io.grape.server.metrics.ForegroundLatency;
+import io.grape.server.metrics.IngressCounter;
 import io.grape.server.metrics.IngressMetrics;
-import io.grape.server.metrics.QueryMetrics;
 import io.grape.server.security.AuditLog;
 import io.grape.server.security.Authenticator;
-import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
-import io.grape.server.session.SessionRegistry;
-import io.grape.shards.health.Capacity;
 import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.table.NodeSpec;
-import io.grape.store.CollectionStores;
-import io.grape.store.Scrubber;
 import io.grape.store.admission.ResidentMemory;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.capacity.NodeResources;
 import io.grape.store.capacity.WorkloadMonitor;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.query.LocalWorkers;
-import io.grape.store.query.NodeIdentity;
-import io.grape.store.query.QueryContext;
-import io.grape.store.query.QueryPool;
-import io.grape.store.query.QueryWorker;
-import io.grape.store.recovery.ClusterIdentity;
 import io.grape.transport.NodeTransport;
 import io.grape.transport.Peer;
 import io.grape.transport.TransportConfig;
@@ -79,7 +76,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
@@ -106,7 +102,7 @@ final class NodeBuilder {
     private static final int SPLIT_ARENA_BYTES = 4 << 20;
 
     /** What remains accessible of a node that has started. */
-    record Started(LocalReplicas replicas, Path driverDirectory, LocalLink localLink, ClusterNodes nodes) {}
+    record Started(LocalReplicas replicas, Path driverDirectory, LocalLink localLink, NodeAssembly node) {}
 
     /** The files and sockets of a node. */
     private record Opened(
@@ -162,11 +158,8 @@ final class NodeBuilder {
         assembled.agents().comparisons().clock().restore(savedTime);
         NodeAssembly node = assembled.node();
         int turns = Math.min(config.queryWorkers(), Runtime.getRuntime().availableProcessors());
-        var workers = register(new LocalWorkers(
-                node.queries(),
-                node.newQueryContext(List::of, _ -> Capacity.UNKNOWN, null),
-                turns,
-                this::onReadFailure));
+        var workers =
+                register(new LocalWorkers(node.queries(), node.newQueryContext(null), turns, this::onReadFailure));
         startThreads(opened, assembled, workers);
         isStarted = true;
         Executor ingress = task -> {
@@ -174,8 +167,14 @@ final class NodeBuilder {
             assembled.threads().wakeIngress();
         };
         var link = new LocalReads(
-                node.groups(), opened.authenticator(), node.barriers(), ingress, workers, telemetry.requests());
-        return new Started(opened.storage().replicas(), opened.transport().aeronDirectory(), link, node.nodes());
+                node.groups(),
+                opened.authenticator(),
+                node.accessRules(),
+                node.barriers(),
+                ingress,
+                workers,
+                telemetry.requests());
+        return new Started(opened.storage().replicas(), opened.transport().aeronDirectory(), link, node);
     }
 
     private Opened open() {
@@ -205,17 +204,12 @@ final class NodeBuilder {
         transport.setClusterFilter(filter);
         telemetry.setGroups(replicas::views, groups::isMember);
         telemetry.requests().api().setCatalog(() -> groups.metadata().state().catalog());
-        telemetry.register(new QueryMetrics(
-                config.queryWorkers(),
-                node.queries().counters(),
-                node.queries().tracer(),
-                telemetry.gatewayShedReads()::sum));
         register(opened.storage().stores())
                 .startBackgroundTasks(opened.storage().files()::verifyInBackground);
         List<JournalSyncAgent> syncAgents =
                 journals.all().stream().map(this::newSyncAgent).toList();
         var addresses = PeerDiscovery.of(config.nodeId(), node.nodes(), groups, node::leaderChanges, clock.nanoTime());
-        var link = new PeerLink(transport, node.rings().maxLength(), addresses, clock);
+        var link = new PeerLink(transport, node.rings().maxLength(), node.nodes(), addresses, clock);
         EndpointAnnouncer.Self self = opened.guard().admit(replicas, link);
         NodeThreads threads = createThreads(transport, journals.layout());
         DiskSpaceMonitor disk = telemetry.budget().disk();
@@ -242,8 +236,8 @@ final class NodeBuilder {
                 config.operation().embeddingModels().stream()
                         .map(model -> register(EmbeddingEndpoint.open(model)))
                         .toList()));
-        link.setHandlers(agents.ingress()::onChunk, agents.endpoints());
-        addresses.announceTo(agents.monitoring().monitor().peers()::suspected);
+        link.setHandlers(agents.ingress(), agents.endpoints());
+        addresses.announceTo(agents.monitor().peers()::suspected);
         return new Assembled(node, agents, link, syncAgents, threads);
     }
 
@@ -255,11 +249,15 @@ final class NodeBuilder {
         NodeThreads threads = assembled.threads();
         boolean isNew = node.groups().metadata().status().lastIndex() == 0;
         BooleanSupplier isWarm = isNew ? () -> true : warmCheck(storage.stores());
-        startBackgroundThreads(opened, assembled);
+        Scrubber scrubber = startBackgroundThreads(opened, assembled);
         node.pipelines().forEach(pipeline -> pipeline.consensus().placement().setWarmCheck(isWarm));
         HealthMonitor health = healthMonitor(opened, assembled, addPipelines(storage.replicas(), assembled));
         threads.startApply();
-        startQueryWorkers(node, threads, node.newQueryContext(health::observations, health::capacity, helpers));
+        startQueryWorkers(
+                node,
+                threads,
+                node.newQueryContext(helpers),
+                node.newControlContext(health::observations, health::capacity));
         Agent counters = telemetry.createCounters(journals.all(), storage.sessions(), opened.transport(), clock);
         List<Agent> beforeConsensus = new ArrayList<>(List.of(agents.ingress(), assembled.link(), agents.endpoints()));
         beforeConsensus.addAll(agents.onIngressThread());
@@ -273,22 +271,15 @@ final class NodeBuilder {
                                 journals::writtenPosition,
                                 node.queries().counters(),
                                 clock)));
-        telemetry.register(agents.comparisons(), node.nodes());
         threads.startHealth(health, agents.indexReports());
         resources.push(() -> transferLeadership(node.pipelines()));
         resources.push(threads::prepareToStop);
-        telemetry.onStarted(
-                node.pipelines(),
-                ingressMetrics(storage.sessions(), agents.sessions(), agents.ingress(), opened),
-                new NodeShardView(
-                        node.groups(),
-                        storage.replicas().cluster(),
-                        agents.monitoring().monitor(),
-                        health),
-                health::localProblems);
+        var shards = new NodeShardView(node.groups(), storage.replicas().cluster(), agents.monitor(), health);
+        telemetry.onStarted(node, agents.comparisons(), ingressMetrics(opened), scrubber, shards);
     }
 
-    private void startBackgroundThreads(Opened opened, Assembled assembled) {
+    /** Returns the scrubber, which one of the threads runs. */
+    private Scrubber startBackgroundThreads(Opened opened, Assembled assembled) {
         Storage storage = opened.storage();
         NodeAssembly node = assembled.node();
         NodeThreads threads = assembled.threads();
@@ -302,7 +293,6 @@ final class NodeBuilder {
         node.pipelines().forEach(pipeline -> files.add(pipeline.journal().newScrubber()::step));
         Scrubber scrubber = new Scrubber(
                 groups::dataGroups, files, (long) config.operation().scrubMibPerSecond() << 20, clock);
-        telemetry.register(scrubber, groups, node.pipelines());
         storage.stores().indexAgents().forEach(builder -> threads.start(builder, threads.index(groupCount)));
         List<Agent> monitors = new ArrayList<>(assembled.agents().onMonitorThread());
         monitors.add(scrubber);
@@ -315,19 +305,20 @@ final class NodeBuilder {
                 NodeThreads.composite(monitors.getFirst().roleName(), monitors),
                 assembled.agents().isScanning(),
                 groupCount);
+        return scrubber;
     }
 
     /** Assigns the pipelines to threads, and returns their probes. */
     private List<PipelineProbe> addPipelines(LocalReplicas replicas, Assembled assembled) {
         NodeAssembly node = assembled.node();
-        InboundAgent ingress = assembled.agents().ingress();
+        Counters<IngressCounter> ingress = telemetry.requests().ingress();
         List<PipelineProbe> probes = new ArrayList<>();
         for (Pipeline pipeline : node.pipelines()) {
             GroupTable table = pipeline.table();
             var notifier = new ApplyNotifier(
                     table::publications,
                     table::leaderPublications,
-                    () -> ingress.reads() + node.barriers().count(),
+                    () -> ingress.get(IngressCounter.READS) + node.barriers().count(),
                     clock);
             var probe = new PipelineProbe(
                     replicas.map(pipeline.id(), LocalReplicas.Replica::raft),
@@ -357,7 +348,7 @@ final class NodeBuilder {
                 opened.credentials()::problems,
                 probes,
                 admissionCycles,
-                agents.monitoring().monitor().peers()::suspected,
+                agents.monitor().peers()::suspected,
                 agents.comparisons(),
                 agents.isUndecided(),
                 telemetry.budget().disk(),
@@ -367,7 +358,8 @@ final class NodeBuilder {
         return monitor;
     }
 
-    private void startQueryWorkers(NodeAssembly node, NodeThreads nodeThreads, QueryContext context) {
+    private void startQueryWorkers(
+            NodeAssembly node, NodeThreads nodeThreads, QueryContext context, ControlContext controlContext) {
         QueryPool pool = node.queries();
         ErrorHandler errors = this::onReadFailure;
         for (int i = 0; i < config.queryWorkers(); i++) {
@@ -376,11 +368,11 @@ final class NodeBuilder {
             IdleMode mode = i == 0 ? config.aeron().idle() : IdleMode.BACKOFF;
             IdleStrategy idle = nodeThreads.query(mode, () -> pool.needsWorker(index), pool::needsCollection);
             var setup = new QueryWorker.Setup(QueryWorker.name(i), false, () -> idle.idle(1), errors);
-            nodeThreads.start(node.newQueryWorker(setup, context), idle);
+            nodeThreads.start(node.newQueryWorker(setup, context, controlContext), idle);
         }
         var control = new QueryWorker.Setup("control", true, () -> {}, errors);
         nodeThreads.start(
-                node.newQueryWorker(control, context),
+                node.newQueryWorker(control, context, controlContext),
                 nodeThreads.query(IdleMode.BACKOFF, pool::needsControlWorker, pool::needsCollection));
     }
 
@@ -399,7 +391,7 @@ final class NodeBuilder {
         List<Peer> peers = guard.confirmingPeers();
         return register(TransportOpener.start(
                 "grape-" + config.nodeId() + "-open-streams",
-                () -> guard.confirm(NodeTransport.open(transportConfig()), peers)));
+                () -> guard.confirm(NodeTransport.open(transportConfig(), System::nanoTime), peers)));
     }
 
     private JournalSyncAgent newSyncAgent(Journal journal) {
@@ -487,23 +479,14 @@ final class NodeBuilder {
                 new GroupScheduler("compaction", compaction, _ -> false, new ReadySlots(0), clock));
     }
 
-    private IngressMetrics ingressMetrics(
-            SessionRegistry registry, SessionManager sessions, InboundAgent ingress, Opened opened) {
-        NodeTransport transport = opened.transport();
-        LongAdder gatewayFailures = telemetry.gatewayAuthenticationFailures();
+    private IngressMetrics ingressMetrics(Opened opened) {
         return new IngressMetrics(
-                registry::size,
-                sessions::rejectedConnects,
-                () -> sessions.failedAuthentications() + gatewayFailures.sum(),
-                ingress::unknownSessions,
-                ingress::malformedFrames,
-                ingress::peerMessages,
-                ingress::ringFullCount,
-                transport::oversizedRequests,
-                transport::refusedStreams,
-                transport::tlsFailures,
-                opened.credentials()::certificateExpiry,
-                ingress.routingMetrics());
+                opened.storage().sessions()::size,
+                telemetry.requests().ingress(),
+                opened.transport()::oversizedRequests,
+                opened.transport()::refusedStreams,
+                opened.transport()::tlsFailures,
+                opened.credentials()::certificateExpiry);
     }
 
     /** Only the {@code force} policy waits for fsync. The others treat written data as durable. */
@@ -547,7 +530,6 @@ final class NodeBuilder {
         return new SessionPolicy(new SecureRandom()::nextLong, opened.authenticator(), clusterId);
     }
 
-    /** The peer list starts empty and is updated as membership changes. */
     private TransportConfig transportConfig() {
         String directory = config.aeron().directory();
         DriverConfig driver = DriverConfig.embedded()
@@ -558,12 +540,14 @@ final class NodeBuilder {
         if (config.aeron().external() && directory != null) {
             driver = DriverConfig.external(Path.of(directory));
         }
-        return TransportConfig.of(config.nodeId(), config.bindEndpoint(), List.of())
-                .withTls(config.operation().security().tlsFor(config.endpoint()))
-                .withDriver(driver)
-                .withIpcIngress(true)
-                .withSenders(ExposureCheck.senders(config))
-                .withFaults(environment.linkFaults());
+        return new TransportConfig(
+                config.nodeId(),
+                config.bindEndpoint(),
+                config.operation().security().tlsFor(config.endpoint()),
+                driver,
+                TransportConfig.Lengths.DEFAULT,
+                ExposureCheck.senders(config),
+                environment.linkFaults());
     }
 
     private NodeIdentity identity() {
@@ -579,7 +563,7 @@ final class NodeBuilder {
         PlacementSettings settings = config.groups().placement();
         return new PlacementPolicy(
                 settings.replicas(),
-                config.groups().growth(),
+                config.groups().initialLayout(),
                 Short.MAX_VALUE,
                 TimeUnit.SECONDS.toNanos(settings.replaceAfterSeconds()),
                 TimeUnit.MILLISECONDS.toNanos(config.timing().electionTimeoutMs()));

@@ -3,7 +3,7 @@ package io.grape.node;
 import io.grape.codecs.FeatureVersion;
 import io.grape.platform.file.FileOps;
 import io.grape.platform.file.PlatformFiles;
-import io.grape.transport.fault.LinkFaults;
+import io.grape.transport.LinkFaults;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
@@ -34,16 +34,6 @@ public record NodeEnvironment(
     /** Creates an environment that supports every feature version of this build. */
     public NodeEnvironment(LinkFaults linkFaults, FileOps files, NanoClock clock) {
         this(linkFaults, files, clock, SystemEpochClock.INSTANCE, FeatureVersion.LATEST, () -> {});
-    }
-
-    /** Returns a copy that supports feature versions up to the given one. */
-    public NodeEnvironment withFeatureVersion(int version) {
-        return new NodeEnvironment(linkFaults, files, clock, wallClock, version, loadListener);
-    }
-
-    /** Returns a copy with another {@link #wallClock}. */
-    public NodeEnvironment withWallClock(EpochClock other) {
-        return new NodeEnvironment(linkFaults, files, clock, other, featureVersion, loadListener);
     }
 
     /** Returns a copy with another {@link #loadListener}. */

@@ -3,16 +3,16 @@ package io.grape.node;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.PurgeRequest;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.durability.replica.GroupCheckpoints;
+import io.grape.durability.replica.ReplicaPurge;
 import io.grape.platform.file.DurableFile;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalErasure;
 import io.grape.raft.journal.JournalRebuild;
 import io.grape.raft.journal.segment.SegmentPool;
+import io.grape.reads.control.Purger;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.query.Purger;
-import io.grape.store.replica.GroupCheckpoints;
-import io.grape.store.replica.ReplicaPurge;
 import io.grape.store.storage.PurgeProgress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -176,8 +176,8 @@ final class NodePurger implements Purger {
         /** Keeps a power failure from bringing the deleted files back. */
         private void syncDeletions(Set<Integer> openGroups) throws IOException {
             for (int groupId : openGroups) {
-                DurableFile.syncDirectory(data.collections(groupId));
-                DurableFile.syncDirectory(data.checkpoints(groupId));
+                DurableFile.syncDirectory(data.directories(groupId).collections());
+                DurableFile.syncDirectory(data.directories(groupId).manifests());
             }
             for (Journal journal : journals) {
                 DurableFile.syncDirectory(journal.config().directory());

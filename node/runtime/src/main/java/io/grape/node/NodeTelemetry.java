@@ -1,16 +1,17 @@
 package io.grape.node;
 
 import io.grape.cluster.monitor.PeerComparisons;
-import io.grape.codecs.FaultException;
+import io.grape.durability.Scrubber;
+import io.grape.durability.checkpoint.CheckpointStep;
+import io.grape.engine.trace.RequestTracer;
+import io.grape.node.assembly.NodeAssembly;
 import io.grape.node.assembly.Pipeline;
 import io.grape.node.assembly.ReplicaLifecycle;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.file.Inodes;
-import io.grape.query.trace.RequestTracer;
 import io.grape.raft.journal.Journal;
-import io.grape.raft.journal.JournalSyncAgent;
+import io.grape.raft.journal.JournalCounter;
 import io.grape.raft.pipeline.ConsensusAgent;
-import io.grape.server.ClusterNodes;
 import io.grape.server.events.Events;
 import io.grape.server.metrics.AeronCounters;
 import io.grape.server.metrics.CheckpointMetrics;
@@ -24,7 +25,6 @@ import io.grape.server.metrics.JournalView;
 import io.grape.server.metrics.LatencyRecorder;
 import io.grape.server.metrics.MetricRegistrar;
 import io.grape.server.metrics.NodeMetrics;
-import io.grape.server.metrics.PeerMetrics;
 import io.grape.server.metrics.ProgressTimer;
 import io.grape.server.metrics.QueryMetrics;
 import io.grape.server.metrics.RequestMetrics;
@@ -33,22 +33,18 @@ import io.grape.server.metrics.StoreMetrics;
 import io.grape.server.session.SessionRegistry;
 import io.grape.server.status.NodeHealth;
 import io.grape.server.status.StatusPages;
-import io.grape.shards.health.Problem;
 import io.grape.shards.health.ShardView;
-import io.grape.store.Scrubber;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.capacity.NodeBudget;
-import io.grape.store.checkpoint.CheckpointStep;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.group.HostedGroups;
 import io.grape.transport.NodeTransport;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
@@ -64,21 +60,18 @@ final class NodeTelemetry {
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final MetricRegistrar registrar = new MetricRegistrar(registry);
     private final RequestMetrics requests = new RequestMetrics(SystemNanoClock.INSTANCE);
-    private final int nodeId;
+    private final NodeConfig config;
     private final NodeHealth health;
     private final NodeBudget budget;
     private final Map<Integer, LatencyRecorder> syncLatencies = new HashMap<>();
     private final List<ProgressTimer> timers = new ArrayList<>();
-    private final LongAdder gatewayAuthenticationFailures = new LongAdder();
-    private final LongAdder gatewayShedReads = new LongAdder();
-    private final String syncPolicy;
     private final StatusPages pages;
     private volatile @Nullable ShardView shards;
     private volatile Supplier<List<GroupView>> groups = List::of;
     private volatile IntPredicate isServed = groupId -> true;
 
     NodeTelemetry(NodeConfig config, FatalHandler fatalHandler, String version) {
-        nodeId = config.nodeId();
+        this.config = config;
         health = new NodeHealth(fatalHandler::failure);
         DiskSpaceMonitor disk = new DiskSpaceMonitor(
                 config.dataDirectory().toFile()::getUsableSpace,
@@ -86,44 +79,14 @@ final class NodeTelemetry {
                 (long) config.journal().minFreeMib() << 20,
                 System::nanoTime);
         budget = new NodeBudget(config.limits().nodeBudgetBytes(), disk);
-        syncPolicy = config.syncPolicy().configName();
         new NodeMetrics(config.nodeId(), version, health::isReady).register(registrar);
         requests.register(registrar);
-        pages = new StatusPages(nodeId, health, registry, () -> shards);
-    }
-
-    void register(QueryMetrics queries) {
-        queries.register(registrar);
-    }
-
-    void register(PeerComparisons comparisons, ClusterNodes nodes) {
-        new PeerMetrics(comparisons.slowNodes(), comparisons.clock(), nodes::members).register(registrar);
-    }
-
-    void register(Scrubber scrubber, HostedGroups hosted, List<Pipeline> pipelines) {
-        new IntegrityMetrics(
-                        this::groups,
-                        () -> hosted.all().stream().map(HostedGroup::digests).toList(),
-                        scrubber::verifiedBytes,
-                        () -> pipelines.stream()
-                                .mapToLong(pipeline -> pipeline.lifecycle().repairs())
-                                .sum())
-                .register(registrar);
+        pages = new StatusPages(config.nodeId(), health, registry, () -> shards);
     }
 
     /** Returns the request metrics. */
     RequestMetrics requests() {
         return requests;
-    }
-
-    /** Returns the thread-safe count of REST and gRPC requests without a valid key, which never open a session. */
-    LongAdder gatewayAuthenticationFailures() {
-        return gatewayAuthenticationFailures;
-    }
-
-    /** Returns the thread-safe count of reads that the gateway shed before they reached a query pool. */
-    LongAdder gatewayShedReads() {
-        return gatewayShedReads;
     }
 
     /** Returns the capacity budget shared by all stores. */
@@ -159,16 +122,21 @@ final class NodeTelemetry {
         LongSupplier batches = () -> {
             long sum = 0;
             for (int i = 0; i < journals.size(); i++) {
-                sum += journals.get(i).counters().batches();
+                sum += journals.get(i).counters().get(JournalCounter.BATCHES);
             }
             return sum;
         };
-        return AeronCounters.of(nodeId, groups, batches, sessions::size, transport::newCounter, clock);
+        return AeronCounters.of(config.nodeId(), groups, batches, sessions::size, transport::newCounter, clock);
     }
 
     /** Registers the metrics of the fully built node and marks it as started. */
     void onStarted(
-            List<Pipeline> pipelines, IngressMetrics ingress, ShardView shards, Supplier<List<Problem>> problems) {
+            NodeAssembly node,
+            PeerComparisons comparisons,
+            IngressMetrics ingress,
+            Scrubber scrubber,
+            NodeShardView shards) {
+        List<Pipeline> pipelines = node.pipelines();
         List<JournalView> journals = pipelines.stream()
                 .map(pipeline -> new JournalView(
                         pipeline.id(),
@@ -181,8 +149,24 @@ final class NodeTelemetry {
         // Includes replicas that are not members, which would otherwise be counted again if they rejoined.
         new CheckpointMetrics(registrar, groups).register();
         new StoreMetrics(registrar, this::groups, budget).register();
-        new JournalMetrics(registrar, journals, syncPolicy).register();
-        new HealthMetrics(shards::health).register(registrar);
+        new JournalMetrics(registrar, journals, config.syncPolicy().configName()).register();
+        new IntegrityMetrics(
+                        this::groups,
+                        () -> node.groups().all().stream()
+                                .map(HostedGroup::digests)
+                                .toList(),
+                        scrubber::verifiedBytes,
+                        () -> pipelines.stream()
+                                .mapToLong(pipeline -> pipeline.lifecycle().repairs())
+                                .sum())
+                .register(registrar);
+        new QueryMetrics(
+                        config.queryWorkers(),
+                        node.queries().counters(),
+                        node.queries().tracer())
+                .register(registrar);
+        new HealthMetrics(shards::health, comparisons.slowNodes(), comparisons.clock(), node.nodes()::members)
+                .register(registrar);
         new ShardMetrics(registrar, shards).register();
         ingress.register(registrar);
         this.shards = shards;
@@ -191,7 +175,7 @@ final class NodeTelemetry {
                 .filter(groupId -> groupId != ReplicaLifecycle.NONE)
                 .distinct()
                 .toList());
-        health.setProblems(problems);
+        health.setProblems(shards.healthMonitor()::localProblems);
         health.markStarted(this::groups);
     }
 
@@ -201,25 +185,13 @@ final class NodeTelemetry {
                 .toList();
     }
 
-    /** Returns a listener that records fsync latency. It rethrows sync failures, which stops the node. */
-    JournalSyncAgent.Listener syncListener(int pipelineId) {
-        return new SyncListener(syncLatency(pipelineId));
-    }
-
-    private record SyncListener(LatencyRecorder syncLatency) implements JournalSyncAgent.Listener {
-        @Override
-        public void onSynced(long durationNs) {
-            syncLatency.record(durationNs);
+    /** Returns a listener that records fsync latency. */
+    LongConsumer syncListener(int pipelineId) {
+        LatencyRecorder latency = syncLatency(pipelineId);
+        return durationNs -> {
+            latency.record(durationNs);
             Events.journalSync(durationNs);
-        }
-
-        @Override
-        public void onDurable(long position) {}
-
-        @Override
-        public void onSyncFailed(FaultException fault) {
-            throw fault;
-        }
+        };
     }
 
     /** Emits a JFR event for a checkpoint step. Incoming snapshot blocks are skipped because they are too numerous. */

@@ -1,8 +1,8 @@
 package io.grape.node;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.JvmFlags;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.JvmFlags;
 import java.util.List;
 
 /** Refuses an operating system or Java runtime on which a node would fail later, such as at its first collection. */

@@ -1,7 +1,11 @@
 package io.grape.node;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.MessageLimits;
+import io.grape.durability.CollectionStores;
+import io.grape.durability.recovery.ClusterIdentity;
+import io.grape.durability.replica.CheckpointResources;
+import io.grape.durability.snapshot.LogRetention;
+import io.grape.durability.snapshot.SnapshotSendLimiter;
 import io.grape.node.assembly.AssemblySettings;
 import io.grape.node.assembly.LocalReplicas;
 import io.grape.node.config.CheckpointSettings;
@@ -10,28 +14,16 @@ import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.raft.core.NodeIncarnation;
 import io.grape.raft.core.identity.Incarnation;
-import io.grape.raft.core.membership.Membership;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.raft.journal.JournalSet;
 import io.grape.raft.journal.PipelineLayout;
 import io.grape.raft.journal.SyncPolicy;
-import io.grape.server.metrics.ReplyRecorder;
 import io.grape.server.security.AuditLog;
-import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionRegistry;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
-import io.grape.store.CollectionStores;
 import io.grape.store.capacity.WorkloadMonitor;
-import io.grape.store.checkpoint.GroupDirectories;
-import io.grape.store.recovery.ClusterIdentity;
-import io.grape.store.replica.CheckpointResources;
-import io.grape.store.replica.GroupCheckpoints;
-import io.grape.store.request.Replies;
-import io.grape.store.snapshot.LogRetention;
-import io.grape.store.snapshot.SnapshotSendLimiter;
-import io.grape.store.state.StateMachine;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Deque;
@@ -87,7 +79,7 @@ record StorageOpener(
         // Sync the journals just before they close, so that a clean shutdown is durable under every sync policy.
         resources.push(() -> journals.all().forEach(isCleanShutdown.getAsBoolean() ? Journal::seal : Journal::sync));
         var sessions = new SessionRegistry(telemetry.requests(), AuditLog.create(environment.clock()));
-        FileReplicaStorage files = replicaStorage(stores, sessions, journals.all(), shared);
+        var files = new FileReplicaStorage(this, stores, sessions, journals.all(), shared);
         resources.push(files);
         environment.loadListener().run();
         var replicas = new LocalReplicas(
@@ -114,7 +106,7 @@ record StorageOpener(
         return stores;
     }
 
-    private JournalOpener journalOpener() {
+    JournalOpener journalOpener() {
         return new JournalOpener(config, data, environment.files(), initialTable(config));
     }
 
@@ -137,45 +129,6 @@ record StorageOpener(
                 .withMinFreeAndSalt(minFreeBytes, new SecureRandom().nextInt());
     }
 
-    private FileReplicaStorage replicaStorage(
-            CollectionStores stores, SessionRegistry registry, List<Journal> journals, CheckpointResources shared) {
-        List<ReplyRecorder> applyRecorders =
-                journals.stream().map(_ -> telemetry.requests().newRecorder()).toList();
-        return new FileReplicaStorage(config.nodeId(), data, stores, journals, new FileReplicaStorage.Wiring() {
-            @Override
-            public Replies replies(int groupId, LocalReplicas owner) {
-                int pipelineId = owner.journalOf(groupId).config().pipelineId();
-                var replies = new ReplyPublisher(registry, groupId, owner::tableEpoch, applyRecorders.get(pipelineId));
-                replies.setDisk(telemetry.budget().disk());
-                return replies;
-            }
-
-            @Override
-            public GroupCheckpoints.Setup checkpoints(
-                    int groupId, StateMachine state, Journal journal, boolean isOnlyCopy) {
-                return new GroupCheckpoints.Setup(
-                        new GroupDirectories(data.checkpoints(groupId), data.collections(groupId)),
-                        state,
-                        stores,
-                        journal,
-                        journal.group(groupId),
-                        Membership.ofVoters(initialVoters(groupId)),
-                        config.checkpointPolicy(groupId),
-                        shared,
-                        journal.isForRepair() && !isOnlyCopy,
-                        environment.clock(),
-                        fatalHandler::stop,
-                        step -> NodeTelemetry.recordCheckpointStep(groupId, step),
-                        "grape-" + config.nodeId() + "-checkpoint-" + groupId);
-            }
-
-            @Override
-            public FaultException onLogLost(FaultException failure) {
-                return journalOpener().onFailure(failure);
-            }
-        });
-    }
-
     private CheckpointResources checkpointResources(WorkloadMonitor workload) {
         CheckpointSettings settings = config.journal().checkpoint();
         SnapshotSendLimiter sendLimits =
@@ -187,7 +140,7 @@ record StorageOpener(
                 "grape-" + config.nodeId());
     }
 
-    private List<Integer> initialVoters(int groupId) {
+    List<Integer> initialVoters(int groupId) {
         // An initial member that lost its disk and joined again must not bootstrap a second cluster.
         return JoinedConfig.exists(config.dataDirectory()) || data.hasRejoined()
                 ? List.of()

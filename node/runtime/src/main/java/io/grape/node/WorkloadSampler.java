@@ -1,8 +1,9 @@
 package io.grape.node;
 
+import io.grape.platform.Counters;
 import io.grape.platform.HotPath;
+import io.grape.reads.points.QueryCounter;
 import io.grape.store.capacity.WorkloadMonitor;
-import io.grape.store.query.QueryCounters;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
@@ -16,7 +17,7 @@ final class WorkloadSampler implements Agent {
 
     private final WorkloadMonitor workload;
     private final LongSupplier writtenBytes;
-    private final QueryCounters queries;
+    private final Counters<QueryCounter> queries;
     private final NanoClock clock;
     private long lastSampleNs;
 
@@ -25,7 +26,8 @@ final class WorkloadSampler implements Agent {
      * @param writtenBytes supplies the journal's write position
      * @param queries the counters of the query pool
      */
-    WorkloadSampler(WorkloadMonitor workload, LongSupplier writtenBytes, QueryCounters queries, NanoClock clock) {
+    WorkloadSampler(
+            WorkloadMonitor workload, LongSupplier writtenBytes, Counters<QueryCounter> queries, NanoClock clock) {
         this.workload = workload;
         this.writtenBytes = writtenBytes;
         this.queries = queries;
@@ -39,8 +41,10 @@ final class WorkloadSampler implements Agent {
         long nowNs = clock.nanoTime();
         if (nowNs - lastSampleNs >= SAMPLE_INTERVAL_NS) {
             lastSampleNs = nowNs;
-            workload.sample(writtenBytes.getAsLong(), queries.searches(), queries.isSearchRunning(), nowNs);
-            workload.pressure().recordLateReads(queries.late(), nowNs);
+            long ended = queries.get(QueryCounter.ENDED_SEARCHES);
+            long started = queries.get(QueryCounter.STARTED_SEARCHES);
+            workload.sample(writtenBytes.getAsLong(), started, ended != started, nowNs);
+            workload.pressure().recordLateReads(queries.get(QueryCounter.LATE), nowNs);
         }
         return 0;
     }

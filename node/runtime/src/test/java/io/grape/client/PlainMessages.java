@@ -21,7 +21,7 @@ import java.util.Map;
 public final class PlainMessages {
     private PlainMessages() {}
 
-    /** Makes a client's collection API send only {@code Query} and {@code Update} messages. */
+    /** Makes a client's collection API send every write as an {@code Update}. */
     public static void disablePlainMessages(GrapeClient client) {
         client.router().disablePlainMessages();
     }

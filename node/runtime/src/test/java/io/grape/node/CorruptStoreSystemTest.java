@@ -3,11 +3,12 @@ package io.grape.node;
 import io.grape.client.GrapeClient;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
+import io.grape.durability.checkpoint.CheckpointCounter;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
+import io.grape.platform.Counters;
 import io.grape.platform.testing.Wait;
-import io.grape.store.checkpoint.CheckpointCounters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,8 +54,8 @@ class CorruptStoreSystemTest {
             write(client, points, 0, POINTS);
             int victim = 2;
             // Wait for a checkpoint: with a complete log, the node would recover by replay instead of from its peers.
-            CheckpointCounters before = nodes.node(victim).checkpointCounters(1);
-            Wait.until("a checkpoint", () -> before.completed() > 0);
+            Counters<CheckpointCounter> before = TestNodes.checkpointCounters(nodes.node(victim), 1);
+            Wait.until("a checkpoint", () -> before.get(CheckpointCounter.COMPLETED) > 0);
             write(client, points, 0, 500);
             for (String kind : List.of("segment-0-0", "checkpoints/1", "checkpoints/0")) {
                 nodes.stop(victim);
@@ -65,9 +66,10 @@ class CorruptStoreSystemTest {
                     // The metadata log is short and complete, so no snapshot is needed.
                     continue;
                 }
-                CheckpointCounters counters = nodes.node(victim).checkpointCounters(1);
-                Wait.until("a snapshot after corruption of " + kind, () -> counters.installed() > 0);
-                Wait.until("the repair to finish", () -> !counters.isUnderRepair());
+                Counters<CheckpointCounter> counters = TestNodes.checkpointCounters(nodes.node(victim), 1);
+                Wait.until(
+                        "a snapshot after corruption of " + kind, () -> counters.get(CheckpointCounter.INSTALLED) > 0);
+                Wait.until("the repair to finish", () -> counters.get(CheckpointCounter.UNDER_REPAIR) == 0);
             }
             // With another node stopped, the quorum depends on the repaired node.
             nodes.stop(3);

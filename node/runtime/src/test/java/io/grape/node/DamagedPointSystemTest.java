@@ -12,6 +12,7 @@ import io.grape.client.bulk.PointBatch;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.durability.checkpoint.CheckpointCounter;
 import io.grape.model.Point;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
@@ -254,9 +255,12 @@ class DamagedPointSystemTest {
         try (GrapeNode joiner = launch(1)) {
             Wait.until("the transfer to find the damage", () -> health().contains("has damaged points with ids 7;"));
             assertContained(points, Value.DENSE);
-            assertThat(joiner.checkpointCounters(GROUP).installed()).isZero();
+            assertThat(TestNodes.checkpointCounters(joiner, GROUP).get(CheckpointCounter.INSTALLED))
+                    .isZero();
             points.upsert(point(DAMAGED));
-            Wait.until("the snapshot", () -> joiner.checkpointCounters(GROUP).installed() > 0);
+            Wait.until(
+                    "the snapshot",
+                    () -> TestNodes.checkpointCounters(joiner, GROUP).get(CheckpointCounter.INSTALLED) > 0);
             assertUsable(points);
         }
     }
@@ -267,7 +271,9 @@ class DamagedPointSystemTest {
 
     private void awaitCheckpoint() {
         long index = client.node(0).statusAsync(GROUP).join().commitIndex();
-        Wait.until("a checkpoint", () -> node.checkpointCounters(GROUP).lastIndex() >= index);
+        Wait.until(
+                "a checkpoint",
+                () -> TestNodes.checkpointCounters(node, GROUP).get(CheckpointCounter.LAST_INDEX) >= index);
     }
 
     private void start() {

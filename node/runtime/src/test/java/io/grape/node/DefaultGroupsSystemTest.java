@@ -33,7 +33,7 @@ class DefaultGroupsSystemTest {
 
     @Test
     void threeNodesWriteAtomicallyAndAllServeReads() {
-        try (TestNodes nodes = start(3);
+        try (TestNodes nodes = start(3, PlacementSettings.defaults());
                 GrapeClient client = nodes.connect(TIMEOUT)) {
             assertThat(client.groupIds()).containsExactly(1);
             CollectionClient points = client.createCollection("points", 1, Metric.EUCLIDEAN);
@@ -51,15 +51,16 @@ class DefaultGroupsSystemTest {
     }
 
     @Test
-    void loweringTheReplicationFactorBelowTheNodeCountAddsGroups() {
-        try (TestNodes nodes = start(2)) {
+    void loweringTheReplicationFactorBelowTheNodeCountAddsGroupsWithTheAutomaticLayout() {
+        try (TestNodes nodes = start(2, new PlacementSettings(3, 0, "", 1, true))) {
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
                 client.createCollection("points", 1, Metric.EUCLIDEAN);
                 assertThat(client.groupIds()).containsExactly(1);
             }
             nodes.stop(1);
             nodes.stop(2);
-            nodes.setGroups(TestSettings.groups(8, GroupSettings.AUTOMATIC, new PlacementSettings(1, 0, "", 1, true)));
+            // The layout of the bootstrap remains in force without cluster.auto-partition.
+            nodes.setGroups(TestSettings.groups(8, GroupSettings.AUTOMATIC, new PlacementSettings(1, 0, "", 1, false)));
             nodes.startAll();
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
                 Wait.until(
@@ -69,8 +70,8 @@ class DefaultGroupsSystemTest {
         }
     }
 
-    private TestNodes start(int count) {
-        var groups = TestSettings.groups(8, GroupSettings.AUTOMATIC);
+    private TestNodes start(int count, PlacementSettings placement) {
+        var groups = TestSettings.groups(8, GroupSettings.AUTOMATIC, placement);
         var nodes =
                 new TestNodes(directory, CheckpointSettings.defaults(), count, groups, OperationSettings.embedded());
         nodes.startAll();

@@ -2,11 +2,11 @@ package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.durability.CollectionStores;
+import io.grape.engine.StorageColumns;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.platform.JavaCommand;
-import io.grape.query.StorageColumns;
-import io.grape.store.CollectionStores;
 import io.grape.store.capacity.NodeBudget;
 import io.grape.store.capacity.WorkloadMonitor;
 import io.grape.store.config.IndexSettings;

@@ -205,8 +205,7 @@ class ExpiredPointsSystemTest {
         nodes.start(
                 1,
                 NodeLimits.defaults(),
-                NodeEnvironment.DEFAULT.withWallClock(
-                        () -> Instant.now().plus(offset).toEpochMilli()));
+                TestEnvironments.withWallClock(() -> Instant.now().plus(offset).toEpochMilli()));
         client = nodes.connect(Duration.ofMinutes(1));
     }
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class FeatureGateSystemTest {
     private static final int NEXT = FeatureVersion.LATEST + 1;
-    private static final NodeEnvironment UPGRADED = NodeEnvironment.DEFAULT.withFeatureVersion(NEXT);
+    private static final NodeEnvironment UPGRADED = TestEnvironments.withFeatureVersion(NEXT);
 
     @Test
     void schemaChangeIsRejectedUntilTheMemberThatItNamesIsUpgraded(@TempDir Path directory) throws Exception {

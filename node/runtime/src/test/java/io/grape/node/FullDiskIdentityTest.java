@@ -3,7 +3,7 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FaultException;
+import io.grape.common.FaultException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

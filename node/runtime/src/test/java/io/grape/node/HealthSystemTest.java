@@ -16,7 +16,8 @@ import io.grape.shards.health.ClusterHealth;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.StoreDisposal;
-import io.grape.transport.fault.LinkFaults;
+import io.grape.transport.LinkFaults;
+import io.grape.transport.SendOutcome;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -63,20 +64,12 @@ class HealthSystemTest {
     /** Drops the entries for one node, and delivers its heartbeats. */
     private static final class EntryLoss implements LinkFaults {
         @Override
-        public int copies(int peerNodeId, DirectBuffer message, int offset, int length) {
+        public SendOutcome send(Link link, int peerNodeId, DirectBuffer message, int offset, int length, long nowNs) {
             boolean isAppend =
                     new MessageHeaderDecoder().wrap(message, offset).templateId() == AppendEntriesDecoder.TEMPLATE_ID;
-            return peerNodeId == starvedNode && isAppend && length > 1024 ? 0 : 1;
-        }
-
-        @Override
-        public int copies(int peerNodeId) {
-            return 1;
-        }
-
-        @Override
-        public long delayNs(int peerNodeId) {
-            return 0;
+            return peerNodeId == starvedNode && isAppend && length > 1024
+                    ? SendOutcome.SENT
+                    : link.offer(peerNodeId, message, offset, length);
         }
     }
 

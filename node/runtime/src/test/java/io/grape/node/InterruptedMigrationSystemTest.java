@@ -8,6 +8,7 @@ import io.grape.client.PlainMessages;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.cluster.monitor.BalanceSettings;
+import io.grape.durability.checkpoint.CheckpointCounter;
 import io.grape.model.Payloads;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
@@ -17,6 +18,7 @@ import io.grape.node.config.OperationSettings;
 import io.grape.node.config.SecuritySettings;
 import io.grape.platform.testing.Wait;
 import io.grape.shards.ShardTable;
+import io.grape.shards.planner.PlannerLimits;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +39,9 @@ class InterruptedMigrationSystemTest {
     @Test
     void hiddenRowsSurviveSnapshotInstallationAndRestart(@TempDir Path directory) {
         var throttled = TestSettings.operation(
-                HttpSettings.disabled(), SecuritySettings.none(), new BalanceSettings(false, 1, 0));
+                HttpSettings.disabled(),
+                SecuritySettings.none(),
+                new BalanceSettings(false, 1, 0, PlannerLimits.DEFAULT));
         try (var nodes = new TestNodes(
                 directory, TestSettings.checkpoints(16, 1, 0, 256), 3, TestSettings.groups(8, 2), throttled)) {
             nodes.startAll();
@@ -67,7 +71,9 @@ class InterruptedMigrationSystemTest {
                 nodes.start(3);
                 Wait.until(
                         "a snapshot",
-                        () -> nodes.node(3).checkpointCounters(destination).installed() > 0);
+                        () -> TestNodes.checkpointCounters(nodes.node(3), destination)
+                                        .get(CheckpointCounter.INSTALLED)
+                                > 0);
                 assertThat(spillStores(nodes, 3, destination)).isEmpty();
                 assertThat(client.collection(points).count().points()).isEqualTo(POINTS - 1);
                 Wait.until(

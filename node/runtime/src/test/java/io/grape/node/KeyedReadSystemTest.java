@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
+import io.grape.client.PlainMessages;
+import io.grape.client.callback.SearchOptions;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Consistency;
 import io.grape.client.collection.CountResult;
@@ -368,12 +370,19 @@ class KeyedReadSystemTest {
     }
 
     @Test
-    void compactReadsOfAClientThatKnowsNoKeysAreRejected() {
+    void clientThatKnowsNoKeysFindsEveryPointOrIsRejected() {
         CollectionInfo keyed = all.info();
-        CollectionClient unaware = client.collection(
-                new CollectionInfo(new CollectionDefinition(keyed.id(), keyed.name(), List.of(), SCHEMA, 0), 0, 0, 0));
-        assertFailsWith(ErrorCode.BAD_REQUEST, () -> unaware.query(DENSE));
-        assertFailsWith(ErrorCode.BAD_REQUEST, () -> unaware.retrieve(RetrieveRequest.of(1)));
+        var unaware =
+                new CollectionInfo(new CollectionDefinition(keyed.id(), keyed.name(), List.of(), SCHEMA, 0), 0, 0, 0);
+        float[] query = new float[SCHEMA.denseDefault().spec().dimension()];
+        assertFailsWith(
+                ErrorCode.BAD_REQUEST, () -> PlainMessages.search(client, unaware, query, 1, SearchOptions.DEFAULT));
+        assertFailsWith(ErrorCode.BAD_REQUEST, () -> PlainMessages.get(client, unaware, 1));
+
+        RetrieveRequest lookup = RetrieveRequest.of(List.of(IDS.getFirst()));
+        assertThat(client.collection(unaware).retrieve(lookup))
+                .hasSize(KEYS.size())
+                .isEqualTo(all.retrieve(lookup));
     }
 
     @Test

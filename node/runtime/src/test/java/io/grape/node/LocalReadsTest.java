@@ -8,8 +8,9 @@ import io.grape.client.GrapeClient;
 import io.grape.client.collection.Consistency;
 import io.grape.client.collection.QueryResult;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.LoadShedder;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.LoadShedder;
+import io.grape.common.NonBlocking;
 import io.grape.model.Point;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
@@ -23,7 +24,7 @@ import io.grape.model.schema.StrictMode;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.OperationSettings;
 import io.grape.platform.testing.Wait;
-import io.grape.store.query.LocalWorkers;
+import io.grape.reads.points.LocalWorkers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -122,6 +124,40 @@ class LocalReadsTest {
 
         assertThat(metric(LOCAL)).isEqualTo(2 + 2 + 1);
         assertThat(metric("grape_shard_lookups_total")).isEqualTo(lookups);
+    }
+
+    /** Returns the outcome of a read on a thread that must not wait. */
+    private static <T> T withoutWaiting(Callable<T> read) throws InterruptedException, ExecutionException {
+        FutureTask<T> task = new FutureTask<>(read);
+        final class EventLoop extends Thread implements NonBlocking {
+            EventLoop() {
+                super(task);
+            }
+        }
+        new EventLoop().start();
+        return task.get();
+    }
+
+    @Test
+    void threadThatMustNotWaitIsAnsweredOnlyAShortRead() throws Exception {
+        CollectionClient points = start(1, 1);
+        write(points, POINTS, 1);
+
+        assertThat(withoutWaiting(() -> points.retrieve(RetrieveRequest.of(3)))).hasSize(1);
+        assertThatThrownBy(() -> withoutWaiting(endlessRead(points))).hasMessageContaining("must not wait");
+        assertThatThrownBy(() -> withoutWaiting(() -> client.collection("uncached")))
+                .hasMessageContaining("must not wait");
+    }
+
+    @Test
+    @Tag("extended")
+    void threadThatMustNotWaitDoesNotAskOtherNodes() throws Exception {
+        CollectionClient points = start(3, 1);
+        write(points, 16, 1);
+        RetrieveRequest request = RetrieveRequest.of(3);
+        assertThat(points.retrieve(request)).hasSize(1);
+
+        assertThatThrownBy(() -> withoutWaiting(() -> points.retrieve(request))).hasMessageContaining("must not wait");
     }
 
     @Test

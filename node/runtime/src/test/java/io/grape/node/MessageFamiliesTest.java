@@ -58,7 +58,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Makes the same calls on two nodes with two groups each. The client of one sends only general messages. The other's
- * client chooses plain ones, which must make no observable difference.
+ * client chooses plain writes, which must make no observable difference.
  */
 @Tag("extended")
 class MessageFamiliesTest {
@@ -219,9 +219,7 @@ class MessageFamiliesTest {
         assertThat(plain.changes(name))
                 .isNotEmpty()
                 .hasToString(general.changes(name).toString());
-        assertThat(List.of("upsert", "delete", "get"))
-                .allMatch(plain::hasServed)
-                .noneMatch(general::hasServed);
+        assertThat(List.of("upsert", "delete")).allMatch(plain::hasServed).noneMatch(general::hasServed);
     }
 
     @Test
@@ -298,7 +296,6 @@ class MessageFamiliesTest {
         same(
                 "invalid",
                 points -> points.query(nearest(1, 1).where(Filter.field("a").eq("k".repeat(100_000)))));
-        // The two encoders word this error differently.
         QueryRequest unpaired = nearest(1, 1).where(Filter.field("a").eq("\ud83d"));
         assertThat(List.of(plain, general))
                 .map(side -> side.observe("invalid", points -> points.query(unpaired))

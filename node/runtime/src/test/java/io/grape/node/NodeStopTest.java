@@ -8,7 +8,7 @@ import io.grape.node.config.NodeConfig;
 import io.grape.platform.file.PlatformFiles;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.server.TestPorts;
-import io.grape.transport.fault.LinkFaults;
+import io.grape.transport.LinkFaults;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

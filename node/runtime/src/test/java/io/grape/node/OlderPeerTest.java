@@ -1,20 +1,17 @@
 package io.grape.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.VoteRequestEncoder;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.platform.testing.Wait;
+import io.grape.transport.LinkFaults;
 import io.grape.transport.NodeTransport;
 import io.grape.transport.Peer;
+import io.grape.transport.SenderPolicy;
 import io.grape.transport.TransportConfig;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
+import io.grape.transport.driver.DriverConfig;
 import java.nio.file.Path;
-import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,30 +20,33 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class OlderPeerTest {
     @Test
-    void nodeLogsWhyItDropsMessagesOfAnOlderRelease(@TempDir Path directory) {
+    void nodeDropsMessagesOfAReleaseBeforeThePreviousOne(@TempDir Path directory) {
         var frame = new ExpandableArrayBuffer();
         var header = new MessageHeaderEncoder();
         int length = new VoteRequestEncoder()
                 .wrapAndApplyHeader(frame, 0, header)
                 .sourceNodeId(2)
                 .limit();
-        header.version(FrameValidator.MIN_VERSION - 1);
-        var log = new ByteArrayOutputStream();
-        PrintStream standardError = System.err;
-        System.setErr(new PrintStream(log, true, UTF_8));
+        header.version(FrameValidator.MIN_PEER_VERSION - 1);
         try (var nodes = new TestNodes(directory, CheckpointSettings.defaults());
                 var peer = NodeTransport.open(
-                        TransportConfig.of(2, nodes.endpoints().get(1), List.of()))) {
+                        new TransportConfig(
+                                2,
+                                nodes.endpoints().get(1),
+                                null,
+                                DriverConfig.embedded(),
+                                TransportConfig.Lengths.DEFAULT,
+                                SenderPolicy.OPEN,
+                                LinkFaults.NONE),
+                        System::nanoTime)) {
             nodes.start(1);
             peer.addPeer(new Peer(1, nodes.endpoints().getFirst()));
-            Wait.until("the node to log the older release", () -> {
+            Wait.until("the node to drop the message", () -> {
                 peer.sendToPeer(1, frame, 0, length);
                 peer.doSendWork();
-                return log.toString(UTF_8).contains("a release before 0.4.0");
+                String metrics = nodes.node(1).statusPages().get("/metrics", "").body();
+                return metrics.lines().anyMatch(line -> line.matches("grape_malformed_frames_total [1-9].*"));
             });
-        } finally {
-            System.setErr(standardError);
         }
-        assertThat(log.toString(UTF_8)).contains("schemaVersion=5", "grape backup restore");
     }
 }

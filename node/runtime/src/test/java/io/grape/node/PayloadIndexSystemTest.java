@@ -7,6 +7,7 @@ import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.Consistency;
 import io.grape.client.collection.QueryResult;
+import io.grape.durability.checkpoint.CheckpointCounter;
 import io.grape.model.Point;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
@@ -71,7 +72,8 @@ class PayloadIndexSystemTest {
         try (GrapeNode node = single.launch();
                 GrapeClient client = single.connect()) {
             client.collection("films").createIndex("year", IndexType.INTEGER);
-            Wait.until("a checkpoint", () -> node.checkpointCounters(1).completed() > 0);
+            Wait.until(
+                    "a checkpoint", () -> TestNodes.checkpointCounters(node, 1).get(CheckpointCounter.COMPLETED) > 0);
         }
     }
 
@@ -143,7 +145,8 @@ class PayloadIndexSystemTest {
                 awaitIndexedAnswer(nodes, 1);
                 nodes.start(3);
                 Wait.until(
-                        "a snapshot", () -> nodes.node(3).checkpointCounters(1).installed() > 0);
+                        "a snapshot",
+                        () -> TestNodes.checkpointCounters(nodes.node(3), 1).get(CheckpointCounter.INSTALLED) > 0);
                 awaitIndexedAnswer(nodes, 3);
                 assertThat(indexedStores(nodes)).hasSize(1);
                 client.dropCollectionPermanently("films");

@@ -13,6 +13,7 @@ import io.grape.client.collection.WriteResult;
 import io.grape.cluster.monitor.BalanceSettings;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.durability.checkpoint.CheckpointCounter;
 import io.grape.model.query.Hit;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
@@ -68,7 +69,8 @@ class QuarantineSystemTest {
             int intact = damaged % 3 + 1;
             Wait.until(
                     "a checkpoint",
-                    () -> nodes.node(damaged).checkpointCounters(GROUP).lastIndex()
+                    () -> TestNodes.checkpointCounters(nodes.node(damaged), GROUP)
+                                    .get(CheckpointCounter.LAST_INDEX)
                             >= written.positions().getFirst().index());
             int absent = intact % 3 + 1;
             nodes.stop(absent);
@@ -159,7 +161,8 @@ class QuarantineSystemTest {
                     .index();
             Wait.until(
                     "a checkpoint",
-                    () -> nodes.node(1).checkpointCounters(GROUP).lastIndex() >= index);
+                    () -> TestNodes.checkpointCounters(nodes.node(1), GROUP).get(CheckpointCounter.LAST_INDEX)
+                            >= index);
             corrupt(nodes.directoryOf(1));
             Wait.until("the scrub", () -> page(nodes, 1, "/cluster/health").contains("has damaged points"));
         }
@@ -178,7 +181,9 @@ class QuarantineSystemTest {
             int intact = damaged % 3 + 1;
             Wait.until(
                     "a checkpoint",
-                    () -> nodes.node(damaged).checkpointCounters(GROUP).lastIndex() >= index);
+                    () -> TestNodes.checkpointCounters(nodes.node(damaged), GROUP)
+                                    .get(CheckpointCounter.LAST_INDEX)
+                            >= index);
             corrupt(nodes.directoryOf(damaged));
 
             client.shards().move(0, 2);
@@ -202,7 +207,9 @@ class QuarantineSystemTest {
             for (int damaged : List.of(1, 2)) {
                 Wait.until(
                         "a checkpoint",
-                        () -> nodes.node(damaged).checkpointCounters(GROUP).lastIndex() >= index);
+                        () -> TestNodes.checkpointCounters(nodes.node(damaged), GROUP)
+                                        .get(CheckpointCounter.LAST_INDEX)
+                                >= index);
                 corrupt(nodes.directoryOf(damaged));
             }
             Wait.until("both repairs", () -> {
@@ -229,7 +236,8 @@ class QuarantineSystemTest {
             long index = Consistency.atLeast(load(client, points).positions()).minPosition(GROUP);
             Wait.until(
                     "a checkpoint",
-                    () -> nodes.node(2).checkpointCounters(GROUP).lastIndex() >= index);
+                    () -> TestNodes.checkpointCounters(nodes.node(2), GROUP).get(CheckpointCounter.LAST_INDEX)
+                            >= index);
             corrupt(nodes.directoryOf(2));
             assertThatThrownBy(() -> client.collection(points)
                             .onNode(2)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.GrapeClient;
 import io.grape.client.admin.NodeStatus;
+import io.grape.durability.checkpoint.CheckpointCounter;
 import io.grape.model.Point;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
@@ -186,7 +187,7 @@ class ReferenceModelSystemTest {
         for (int group : GROUPS) {
             stepUntil(
                     "a snapshot of group " + group,
-                    () -> nodes.node(3).checkpointCounters(group).installed() > 0);
+                    () -> TestNodes.checkpointCounters(nodes.node(3), group).get(CheckpointCounter.INSTALLED) > 0);
         }
     }
 

@@ -24,6 +24,7 @@ import io.grape.platform.testing.Wait;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalInspector;
 import io.grape.server.TestPorts;
+import io.grape.shards.planner.PlannerLimits;
 import io.grape.store.storage.CollectionStore;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -269,7 +270,7 @@ class SelfRepairSystemTest {
                         new OperationSettings(
                                 HttpSettings.disabled(),
                                 SecuritySettings.none(),
-                                new BalanceSettings(false, 64, 1),
+                                new BalanceSettings(false, 64, 1, PlannerLimits.DEFAULT),
                                 ThreadSettings.embedded(),
                                 8,
                                 0,

@@ -8,15 +8,16 @@ import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.QueryResult;
 import io.grape.client.collection.WriteResult;
+import io.grape.durability.checkpoint.CheckpointCounter;
+import io.grape.engine.index.StoreIndex;
 import io.grape.model.query.Hit;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
+import io.grape.platform.Counters;
 import io.grape.platform.testing.Wait;
-import io.grape.query.index.StoreIndex;
-import io.grape.store.checkpoint.CheckpointCounters;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,8 +68,8 @@ class SnapshotSystemTest {
             nodes.stop(follower);
             write(client, collection, 100, ENTRIES);
             nodes.start(follower);
-            CheckpointCounters counters = nodes.node(follower).checkpointCounters(1);
-            Wait.until("a snapshot at node " + follower, () -> counters.installed() > 0);
+            Counters<CheckpointCounter> counters = TestNodes.checkpointCounters(nodes.node(follower), 1);
+            Wait.until("a snapshot at node " + follower, () -> counters.get(CheckpointCounter.INSTALLED) > 0);
             write(client, collection, ENTRIES, ENTRIES + 50);
             for (int id = 0; id < ENTRIES + 50; id += 37) {
                 int pointId = id;
@@ -102,13 +103,16 @@ class SnapshotSystemTest {
             for (int node : List.of(1, 2)) {
                 Wait.until(
                         "a checkpoint",
-                        () -> nodes.node(node).checkpointCounters(1).lastIndex() > 500);
+                        () -> TestNodes.checkpointCounters(nodes.node(node), 1).get(CheckpointCounter.LAST_INDEX)
+                                > 500);
             }
 
             // This node would not start a graph of its own.
             nodes.setIndex(TestSettings.index(true, Integer.MAX_VALUE, 1));
             nodes.start(3);
-            Wait.until("a snapshot", () -> nodes.node(3).checkpointCounters(1).installed() > 0);
+            Wait.until(
+                    "a snapshot",
+                    () -> TestNodes.checkpointCounters(nodes.node(3), 1).get(CheckpointCounter.INSTALLED) > 0);
             Wait.until(
                     "the last point",
                     () -> !client.node(3).listCollections().isEmpty() && hasPoint(client, collection, 3, 1_299));

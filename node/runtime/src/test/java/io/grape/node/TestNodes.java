@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.cluster.MemberConfig;
+import io.grape.durability.checkpoint.CheckpointCounter;
 import io.grape.node.config.AeronSettings;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeTiming;
 import io.grape.node.config.OperationSettings;
+import io.grape.platform.Counters;
 import io.grape.platform.testing.Wait;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.raft.journal.SyncPolicy;
@@ -164,6 +166,11 @@ final class TestNodes implements AutoCloseable {
                 .tlsCa(operation.security().tlsCa())
                 .requestTimeout(requestTimeout)
                 .build());
+    }
+
+    /** Returns the checkpoint counters of one of a node's replicas. */
+    static Counters<CheckpointCounter> checkpointCounters(GrapeNode node, int groupId) {
+        return node.replicas().get(groupId).view().checkpoints();
     }
 
     @Override

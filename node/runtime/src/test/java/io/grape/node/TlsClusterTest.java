@@ -9,6 +9,7 @@ import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
+import io.grape.durability.checkpoint.CheckpointCounter;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.HttpSettings;
@@ -77,13 +78,16 @@ class TlsClusterTest {
                 for (int node : List.of(1, 2)) {
                     Wait.until(
                             "a checkpoint",
-                            () -> nodes.node(node).checkpointCounters(1).lastIndex() > 500);
+                            () -> TestNodes.checkpointCounters(nodes.node(node), 1)
+                                            .get(CheckpointCounter.LAST_INDEX)
+                                    > 500);
                 }
 
                 nodes.start(3);
 
                 Wait.until(
-                        "a snapshot", () -> nodes.node(3).checkpointCounters(1).installed() > 0);
+                        "a snapshot",
+                        () -> TestNodes.checkpointCounters(nodes.node(3), 1).get(CheckpointCounter.INSTALLED) > 0);
                 Wait.until(
                         "equal replicas",
                         () -> client.node(3).statusAsync(1).join().stateHash()

@@ -35,7 +35,7 @@ class WallClockSystemTest {
     void oneWrongClockDeletesNothingAndIsReported(@TempDir Path directory) {
         try (var nodes = new TestNodes(directory, CheckpointSettings.defaults())) {
             for (int nodeId : NODES) {
-                nodes.start(nodeId, NodeLimits.defaults(), NodeEnvironment.DEFAULT.withWallClock(() -> timeOf(nodeId)));
+                nodes.start(nodeId, NodeLimits.defaults(), TestEnvironments.withWallClock(() -> timeOf(nodeId)));
             }
             try (GrapeClient client = nodes.connect(Duration.ofMinutes(1))) {
                 CollectionClient points = client.createCollection(

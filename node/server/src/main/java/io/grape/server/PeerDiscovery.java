@@ -101,16 +101,6 @@ public final class PeerDiscovery {
         silentNodes = nodeIds;
     }
 
-    /** Returns the peers whose addresses are known. */
-    List<Peer> peers() {
-        return nodes.peers();
-    }
-
-    /** Returns the current members, including this node. */
-    List<MemberConfig> members() {
-        return nodes.members();
-    }
-
     /** Sends address queries if they are needed and due. Returns the number sent. */
     @HotPath
     int queryIfDue(PeerSender peers, long nowNs) {

@@ -10,6 +10,7 @@ import io.grape.codecs.sbe.NodeAddressesDecoder;
 import io.grape.codecs.sbe.NodeEndpointDecoder;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.PeerSender;
+import io.grape.server.ingress.InboundAgent;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.NodeTransport;
 import io.grape.transport.Peer;
@@ -42,6 +43,7 @@ public final class PeerLink implements PeerSender, Agent {
 
     private final NodeTransport transport;
     private final int maxLength;
+    private final ClusterNodes nodes;
     private final PeerDiscovery discovery;
     private final NanoClock clock;
     private volatile @Nullable Runnable onReached;
@@ -56,14 +58,16 @@ public final class PeerLink implements PeerSender, Agent {
     /** Thrown by the next duty cycle, because Aeron only logs the exceptions of a message handler. */
     private @Nullable RuntimeException failure;
 
-    private ChunkHandler chunkHandler = (message, offset, length) -> true;
+    private @Nullable InboundAgent inbound;
     private @Nullable EndpointAnnouncer announcer;
     private final MessageHandler onBulk = this::onBulk;
 
     /** @param maxLength maximum length of an inbound chunk in bytes */
-    public PeerLink(NodeTransport transport, int maxLength, PeerDiscovery discovery, NanoClock clock) {
+    public PeerLink(
+            NodeTransport transport, int maxLength, ClusterNodes nodes, PeerDiscovery discovery, NanoClock clock) {
         this.transport = transport;
         this.maxLength = maxLength;
+        this.nodes = nodes;
         this.discovery = discovery;
         this.clock = clock;
     }
@@ -143,7 +147,7 @@ public final class PeerLink implements PeerSender, Agent {
         if (failure != null) {
             throw failure;
         }
-        List<Peer> latestPeers = discovery.peers();
+        List<Peer> latestPeers = nodes.peers();
         if (latestPeers != currentPeers) {
             addNewPeers(latestPeers);
         }
@@ -166,7 +170,7 @@ public final class PeerLink implements PeerSender, Agent {
                 transport.addPeer(peer);
             }
         }
-        discovery.members().forEach(member -> transport.connect(member.nodeId()));
+        nodes.members().forEach(member -> transport.connect(member.nodeId()));
         currentPeers = latestPeers;
     }
 
@@ -190,7 +194,7 @@ public final class PeerLink implements PeerSender, Agent {
             }
             return true;
         }
-        return chunkHandler.onChunk(message, offset, length);
+        return Objects.requireNonNull(inbound).onChunk(message, offset, length);
     }
 
     @HotPath
@@ -206,16 +210,9 @@ public final class PeerLink implements PeerSender, Agent {
     }
 
     /** Sets the receivers of inbound chunks and endpoints. Call before the agent starts. */
-    public void setHandlers(ChunkHandler chunks, EndpointAnnouncer endpoints) {
-        chunkHandler = chunks;
+    public void setHandlers(InboundAgent chunks, EndpointAnnouncer endpoints) {
+        inbound = chunks;
         announcer = endpoints;
-    }
-
-    /** Receives shard and snapshot chunks. */
-    @FunctionalInterface
-    public interface ChunkHandler {
-        /** See {@link io.grape.server.ingress.InboundAgent#onChunk}. */
-        boolean onChunk(DirectBuffer message, int offset, int length);
     }
 
     @Override

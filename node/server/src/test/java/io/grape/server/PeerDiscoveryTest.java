@@ -69,7 +69,7 @@ class PeerDiscoveryTest {
         SentMessage response = sent.removeFirst();
         assertThat(response.to()).isEqualTo(4);
         discovery.onMessage(this::send, response.message(), 0);
-        assertThat(discovery.peers().stream().map(Peer::nodeId)).containsExactly(1, 2, 3);
+        assertThat(joining.peers().stream().map(Peer::nodeId)).containsExactly(1, 2, 3);
         assertThat(discovery.queryIfDue(this::send, 3 * SECOND_NS)).isZero();
     }
 

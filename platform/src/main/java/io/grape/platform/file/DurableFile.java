@@ -50,6 +50,13 @@ public final class DurableFile {
         syncDirectory(directory);
     }
 
+    /** Syncs the content and metadata of a file. */
+    public static void sync(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+    }
+
     /** Syncs a directory, making its entries durable. */
     public static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {

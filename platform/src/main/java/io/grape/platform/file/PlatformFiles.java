@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.stream.Stream;
 import org.agrona.BufferUtil;
 
 /**
@@ -30,11 +29,7 @@ public final class PlatformFiles implements FileOps {
 
     @Override
     public List<Path> list(Path directory, String suffix) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(path -> path.toString().endsWith(suffix))
-                    .sorted()
-                    .toList();
-        }
+        return Directories.list(directory, name -> name.endsWith(suffix));
     }
 
     @Override

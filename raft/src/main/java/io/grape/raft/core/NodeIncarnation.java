@@ -19,11 +19,6 @@ public record NodeIncarnation(
         }
     }
 
-    /** Returns an identity without a storage id, which disables identity tracking. */
-    public static NodeIncarnation ofIncarnation(long incarnation) {
-        return new NodeIncarnation(0, incarnation, BootstrapPolicy.TRUSTED, false);
-    }
-
     /** Returns whether storage ids and incarnations are validated and recorded durably. */
     public boolean isTracked() {
         return storageId != 0;

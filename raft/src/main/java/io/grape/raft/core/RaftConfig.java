@@ -40,18 +40,6 @@ public record RaftConfig(
         }
     }
 
-    /** Creates a configuration with identity tracking disabled. */
-    public RaftConfig(
-            int groupId,
-            int nodeId,
-            List<Integer> members,
-            RaftTiming timing,
-            RaftLimits limits,
-            long seed,
-            long incarnation) {
-        this(groupId, nodeId, members, timing, limits, seed, NodeIncarnation.ofIncarnation(incarnation));
-    }
-
     /** Returns the local incarnation, which is sent in every message. */
     @HotPath
     public long incarnation() {
@@ -62,10 +50,5 @@ public record RaftConfig(
     @HotPath
     public long storageId() {
         return identity.storageId();
-    }
-
-    /** Returns a configuration with default timing and limits, seeded by the node id. */
-    public static RaftConfig of(int groupId, int nodeId, List<Integer> members) {
-        return new RaftConfig(groupId, nodeId, members, RaftTiming.DEFAULT, RaftLimits.DEFAULT, nodeId, 0);
     }
 }

@@ -50,36 +50,15 @@ public final class RaftGroup {
     private final MessageDispatcher dispatcher;
 
     /**
-     * Creates a replica whose log is never compacted.
-     *
-     * @param log recovered log, which must be fully durable
-     * @param recovered hard state recovered with the log
-     * @param nowNs current monotonic time in nanoseconds
-     * @throws IllegalArgumentException if the hard state is inconsistent with the log
-     */
-    public RaftGroup(RaftConfig config, RaftLog log, HardState recovered, long nowNs) {
-        this(config, log, SnapshotStore.NONE, recovered, nowNs);
-    }
-
-    /**
      * Creates a replica.
      *
      * @param log recovered log, which must be fully durable and start no later than the entry after the snapshot
      * @param snapshots this group's snapshot store
      * @param recovered hard state recovered with the log
      * @param nowNs current monotonic time in nanoseconds
+     * @param trace event listener; must not be shared with other replicas
      * @throws IllegalArgumentException if the hard state is inconsistent with the log, or there is a gap between the
      *     snapshot and the log
-     */
-    public RaftGroup(RaftConfig config, RaftLog log, SnapshotStore snapshots, HardState recovered, long nowNs) {
-        this(config, log, snapshots, recovered, nowNs, RaftTrace.NONE);
-    }
-
-    /**
-     * Creates a replica that reports its events to a trace.
-     *
-     * @param trace event listener; must not be shared with other replicas
-     * @throws IllegalArgumentException if the hard state, snapshot and log are inconsistent
      */
     public RaftGroup(
             RaftConfig config, RaftLog log, SnapshotStore snapshots, HardState recovered, long nowNs, RaftTrace trace) {

@@ -27,11 +27,6 @@ public final class RaftOutput {
     private int identityEventGroupId;
     private int identityEventNodeId = RaftGroup.NO_NODE;
 
-    /** Creates an empty output without heartbeat coalescing. */
-    public RaftOutput() {
-        this(false, _ -> 0);
-    }
-
     /**
      * Creates an empty output.
      *

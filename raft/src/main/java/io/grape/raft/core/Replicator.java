@@ -1,6 +1,6 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.FaultException;
+import io.grape.common.FaultException;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.progress.Progress;
 import io.grape.raft.core.progress.ProgressState;

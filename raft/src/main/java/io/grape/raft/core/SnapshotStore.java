@@ -11,9 +11,6 @@ import org.agrona.MutableDirectBuffer;
  * lengths are in bytes. Called only on the group's pipeline thread.
  */
 public interface SnapshotStore {
-    /** A store without snapshots. The log is never compacted, and incoming snapshots are rejected. */
-    SnapshotStore NONE = new NoOpSnapshotStore();
-
     /**
      * Returned by {@link #startReceive} if the snapshot cannot be received yet. No response is sent, and the leader
      * retries after a timeout.

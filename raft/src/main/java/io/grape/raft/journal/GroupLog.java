@@ -16,8 +16,8 @@ import static io.grape.raft.journal.record.RecordDescriptor.TRUNCATION;
 import static io.grape.raft.journal.record.RecordDescriptor.VOTED_FOR_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.HardState;
 import io.grape.raft.core.RaftLog;

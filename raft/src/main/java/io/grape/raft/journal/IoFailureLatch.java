@@ -1,7 +1,7 @@
 package io.grape.raft.journal;
 
-import io.grape.codecs.FaultException;
-import io.grape.codecs.FaultException.Severity;
+import io.grape.common.FaultException;
+import io.grape.common.FaultException.Severity;
 import io.grape.platform.HotPath;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,13 @@
 package io.grape.raft.journal;
 
-import io.grape.codecs.FaultException;
-import io.grape.codecs.FaultException.Severity;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
+import io.grape.common.FaultException.Severity;
+import io.grape.platform.Counters;
 import io.grape.platform.HotPath;
 import io.grape.platform.file.FileOps;
 import io.grape.platform.file.PlatformFiles;
-import io.grape.raft.journal.record.FrameReader;
 import io.grape.raft.journal.segment.Segment;
-import io.grape.raft.journal.segment.SegmentDescriptor;
 import io.grape.raft.journal.segment.SegmentDirectory;
 import io.grape.raft.journal.segment.SegmentPool;
 import io.grape.raft.journal.segment.SegmentTable;
@@ -95,19 +94,11 @@ public final class Journal implements AutoCloseable {
      * <p>A corrupt segment header is reconstructed from the segment's batches, provided that at least one header in
      * the journal is intact.
      *
-     * @throws FaultException DATA_CORRUPT if a header cannot be reconstructed, a segment is missing, or an unreadable
-     *     region follows the last batch, so that the extent of acknowledged data is unknown
-     */
-    public static Journal openForRepair(JournalConfig config, FileOps files) {
-        return openForRepair(config, files, 0, _ -> {});
-    }
-
-    /**
-     * Same as {@link #openForRepair(JournalConfig, FileOps)}, with a veto.
-     *
      * @param syncedPosition see {@link #open(JournalConfig, FileOps, long)}
      * @param checkRepairable if the journal is corrupt, receives each log under repair before that state is recorded, and
      *     throws to leave the records as they are
+     * @throws FaultException DATA_CORRUPT if a header cannot be reconstructed, a segment is missing, or an unreadable
+     *     region follows the last batch, so that the extent of acknowledged data is unknown
      */
     public static Journal openForRepair(
             JournalConfig config, FileOps files, long syncedPosition, Consumer<GroupLog> checkRepairable) {
@@ -138,7 +129,7 @@ public final class Journal implements AutoCloseable {
                 config.backEnd() == JournalBackEnd.MAPPED);
         SegmentDirectory directory = new SegmentDirectory(settings, files);
         try {
-            directory.load(new SaltedFrameFinder(), mode.tolerateCorruption(), mode.syncedPosition() > 0);
+            directory.load(mode.tolerateCorruption(), mode.syncedPosition() > 0);
             return open(config, files, settings, directory, mode);
         } catch (IOException e) {
             closeOnFailure(directory, e);
@@ -157,7 +148,7 @@ public final class Journal implements AutoCloseable {
             OpenMode mode)
             throws IOException {
         SegmentTable segments = new SegmentTable(config.segmentBytes());
-        JournalWriter writer = new JournalWriter(config, segments, new IoFailureLatch());
+        JournalWriter writer = new JournalWriter(config, segments);
         RecordReplay replay = new RecordReplay(writer);
         JournalRecovery.Tail tail = new JournalRecovery(config, directory, replay, mode.tolerateCorruption())
                 .recover(mode.syncedPosition());
@@ -321,7 +312,7 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Returns the journal's counters. Thread-safe. */
-    public JournalCounters counters() {
+    public Counters<JournalCounter> counters() {
         return writer.counters();
     }
 
@@ -427,20 +418,6 @@ public final class Journal implements AutoCloseable {
         } catch (IOException e) {
             throw new FaultException(
                     Severity.RETRY, ErrorCode.IO_FAILURE, "cannot close the journal in " + config.directory(), e);
-        }
-    }
-
-    /** Searches a segment file for frames whose checksums match a candidate salt. */
-    private static final class SaltedFrameFinder implements SegmentDirectory.FrameFinder {
-        @Override
-        public int find(Segment segment, int salt) {
-            return new FrameReader(segment.mapping(), segment.length(), salt)
-                    .nextBatchHeader(SegmentDescriptor.HEADER_LENGTH);
-        }
-
-        @Override
-        public long ordinal(Segment segment, int salt, int offset) {
-            return new FrameReader(segment.mapping(), segment.length(), salt).ordinal(offset);
         }
     }
 

@@ -5,6 +5,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.journal.record.RecordDescriptor;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /**
  * Configuration of one journal.
@@ -82,70 +83,32 @@ public record JournalConfig(
 
     /** Returns a copy with the given sizes. */
     public JournalConfig withSizes(int newSegmentBytes, int newMaxBatchBytes, int newMaxEntryBytes) {
-        return new JournalConfig(
-                directory,
-                nodeId,
-                pipelineId,
-                newSegmentBytes,
-                newMaxBatchBytes,
-                newMaxEntryBytes,
-                backEnd,
-                syncPolicy,
-                asyncSyncIntervalNs,
-                minFreeBytes,
-                salt,
-                maxAmplification);
+        return with(copy -> {
+            copy.segmentBytes = newSegmentBytes;
+            copy.maxBatchBytes = newMaxBatchBytes;
+            copy.maxEntryBytes = newMaxEntryBytes;
+        });
     }
 
     /** Returns a copy with the given back end. */
     public JournalConfig withBackEnd(JournalBackEnd newBackEnd) {
-        return new JournalConfig(
-                directory,
-                nodeId,
-                pipelineId,
-                segmentBytes,
-                maxBatchBytes,
-                maxEntryBytes,
-                newBackEnd,
-                syncPolicy,
-                asyncSyncIntervalNs,
-                minFreeBytes,
-                salt,
-                maxAmplification);
+        return with(copy -> copy.backEnd = newBackEnd);
     }
 
     /** Returns a copy with the given sync policy. */
     public JournalConfig withSyncPolicy(SyncPolicy newSyncPolicy, long newAsyncSyncIntervalNs) {
-        return new JournalConfig(
-                directory,
-                nodeId,
-                pipelineId,
-                segmentBytes,
-                maxBatchBytes,
-                maxEntryBytes,
-                backEnd,
-                newSyncPolicy,
-                newAsyncSyncIntervalNs,
-                minFreeBytes,
-                salt,
-                maxAmplification);
+        return with(copy -> {
+            copy.syncPolicy = newSyncPolicy;
+            copy.asyncSyncIntervalNs = newAsyncSyncIntervalNs;
+        });
     }
 
     /** Returns a copy with the given minimum free space and salt. */
     public JournalConfig withMinFreeAndSalt(long newMinFreeBytes, int newSalt) {
-        return new JournalConfig(
-                directory,
-                nodeId,
-                pipelineId,
-                segmentBytes,
-                maxBatchBytes,
-                maxEntryBytes,
-                backEnd,
-                syncPolicy,
-                asyncSyncIntervalNs,
-                newMinFreeBytes,
-                newSalt,
-                maxAmplification);
+        return with(copy -> {
+            copy.minFreeBytes = newMinFreeBytes;
+            copy.salt = newSalt;
+        });
     }
 
     /** Returns the overhead of a single-entry batch: frame, record header, padding and one hard state. */
@@ -160,5 +123,35 @@ public record JournalConfig(
         if (!condition) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, message);
         }
+    }
+
+    private JournalConfig with(Consumer<Draft> change) {
+        Draft copy = new Draft();
+        change.accept(copy);
+        return new JournalConfig(
+                directory,
+                nodeId,
+                pipelineId,
+                copy.segmentBytes,
+                copy.maxBatchBytes,
+                copy.maxEntryBytes,
+                copy.backEnd,
+                copy.syncPolicy,
+                copy.asyncSyncIntervalNs,
+                copy.minFreeBytes,
+                copy.salt,
+                maxAmplification);
+    }
+
+    /** A mutable copy of the components that can be replaced. */
+    private final class Draft {
+        int segmentBytes = segmentBytes();
+        int maxBatchBytes = maxBatchBytes();
+        int maxEntryBytes = maxEntryBytes();
+        JournalBackEnd backEnd = backEnd();
+        SyncPolicy syncPolicy = syncPolicy();
+        long asyncSyncIntervalNs = asyncSyncIntervalNs();
+        long minFreeBytes = minFreeBytes();
+        int salt = salt();
     }
 }

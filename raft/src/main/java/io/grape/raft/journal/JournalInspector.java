@@ -164,7 +164,7 @@ public final class JournalInspector {
         }
         JournalConfig config = JournalConfig.defaults(directory, first.nodeId(), first.pipelineId())
                 .withSizes(segmentBytes, REPLAY_BATCH_BYTES, 0);
-        JournalWriter writer = new JournalWriter(config, new SegmentTable(segmentBytes), new IoFailureLatch());
+        JournalWriter writer = new JournalWriter(config, new SegmentTable(segmentBytes));
         try {
             JournalScan.End end = new JournalScan(live, new RecordReplay(writer), false).scan();
             if (end.tornBytes() > 0) {

@@ -43,7 +43,7 @@ public final class JournalRebuild {
      * @param groupIds the groups that are known to use the journal
      * @param covers returns the cover of any group
      * @return a description of the loss that prevents the rebuild, if any
-     * @throws io.grape.codecs.FaultException DISK_SPACE, STORAGE_FULL or IO_FAILURE if the new journal cannot be written
+     * @throws io.grape.common.FaultException DISK_SPACE, STORAGE_FULL or IO_FAILURE if the new journal cannot be written
      */
     public static Optional<String> tryRebuild(JournalConfig config, List<Integer> groupIds, IntFunction<Cover> covers)
             throws IOException {

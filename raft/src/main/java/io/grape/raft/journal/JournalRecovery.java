@@ -1,6 +1,6 @@
 package io.grape.raft.journal;
 
-import io.grape.codecs.FaultException;
+import io.grape.common.FaultException;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import io.grape.raft.journal.segment.SegmentDirectory;

@@ -1,6 +1,6 @@
 package io.grape.raft.journal;
 
-import io.grape.codecs.FaultException;
+import io.grape.common.FaultException;
 import io.grape.raft.journal.record.FrameReader;
 import io.grape.raft.journal.record.RecordDescriptor;
 import io.grape.raft.journal.segment.Segment;

@@ -1,6 +1,6 @@
 package io.grape.raft.journal;
 
-import io.grape.codecs.FaultException;
+import io.grape.common.FaultException;
 import io.grape.platform.NativeMemory;
 import io.grape.platform.TransientPages;
 import io.grape.platform.file.IoErrors;

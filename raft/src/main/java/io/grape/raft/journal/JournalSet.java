@@ -1,7 +1,7 @@
 package io.grape.raft.journal;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
 import io.grape.platform.HotPath;
 import io.grape.platform.file.DurableFile;
 import io.grape.platform.file.IoErrors;

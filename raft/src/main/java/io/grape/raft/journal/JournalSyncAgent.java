@@ -1,49 +1,36 @@
 package io.grape.raft.journal;
 
-import io.grape.codecs.FaultException;
+import io.grape.common.FaultException;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.AgentTerminationException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Syncs the journal according to the {@link SyncPolicy} and publishes the durable position.
  *
  * <p>Implements group commit without timers: everything written during one sync is covered by the next. Runs on its
- * own agent thread; {@link #durablePosition} and {@link #failure} may be called from any thread.
+ * own agent thread; {@link #durablePosition} may be called from any thread. A failed sync throws a {@link
+ * FaultException}, after which the node must stop without acknowledging any pending write.
  */
 public final class JournalSyncAgent implements Agent {
     private final Journal journal;
     private final LongSupplier nanoClock;
-    private final Listener listener;
+    private final LongConsumer onSynced;
     private final SyncPolicy policy;
     private final long asyncSyncIntervalNs;
     private long lastSyncNs;
     private boolean started;
     private volatile long durablePosition;
-    private volatile @Nullable FaultException failure;
-
-    /** Receives sync results. Called on the agent's thread; must not block. */
-    public interface Listener {
-        /** Called when writes before {@code position} may be acknowledged. */
-        void onDurable(long position);
-
-        /** Called after each sync with its duration. */
-        default void onSynced(long durationNs) {}
-
-        /** Called when a sync fails. The node must stop without acknowledging any pending write. */
-        void onSyncFailed(FaultException fault);
-    }
 
     /**
      * @param journal journal to sync; its configuration supplies the policy
      * @param nanoClock monotonic clock, used to schedule {@link SyncPolicy#ASYNC} syncs and to time syncs
-     * @param listener notified after {@link #durablePosition} advances
+     * @param onSynced receives the duration of each sync in nanoseconds, on the agent's thread; must not block
      */
-    public JournalSyncAgent(Journal journal, LongSupplier nanoClock, Listener listener) {
+    public JournalSyncAgent(Journal journal, LongSupplier nanoClock, LongConsumer onSynced) {
         this.journal = journal;
         this.nanoClock = nanoClock;
-        this.listener = listener;
+        this.onSynced = onSynced;
         this.policy = journal.config().syncPolicy();
         this.asyncSyncIntervalNs = journal.config().asyncSyncIntervalNs();
         this.durablePosition = journal.writtenPosition();
@@ -57,34 +44,22 @@ public final class JournalSyncAgent implements Agent {
         return durablePosition;
     }
 
-    /** Returns the failure that stopped this agent, or null if there is none. Thread-safe. */
-    public @Nullable FaultException failure() {
-        return failure;
-    }
-
     @Override
     public int doWork() {
         long written = journal.writtenPosition();
         int work = 0;
-        try {
-            if (policy == SyncPolicy.FORCE && written > durablePosition) {
-                sync();
-                work++;
-            } else if (policy == SyncPolicy.ASYNC) {
-                work += syncIfDue();
-            } else if (policy == SyncPolicy.NONE && journal.needsSync()) {
-                // A segment can be recycled only after the data that follows it is on disk.
-                sync();
-                work++;
-            }
-        } catch (FaultException e) {
-            failure = e;
-            listener.onSyncFailed(e);
-            throw new AgentTerminationException(e);
+        if (policy == SyncPolicy.FORCE && written > durablePosition) {
+            sync();
+            work++;
+        } else if (policy == SyncPolicy.ASYNC) {
+            work += syncIfDue();
+        } else if (policy == SyncPolicy.NONE && journal.needsSync()) {
+            // A segment can be recycled only after the data that follows it is on disk.
+            sync();
+            work++;
         }
         if (written > durablePosition) {
             durablePosition = written;
-            listener.onDurable(written);
             work++;
         }
         return work;
@@ -98,7 +73,7 @@ public final class JournalSyncAgent implements Agent {
     private void sync() {
         long startNs = nanoClock.getAsLong();
         journal.sync();
-        listener.onSynced(nanoClock.getAsLong() - startNs);
+        onSynced.accept(nanoClock.getAsLong() - startNs);
     }
 
     private int syncIfDue() {

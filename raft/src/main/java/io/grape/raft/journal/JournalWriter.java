@@ -6,9 +6,10 @@ import static io.grape.raft.journal.record.RecordDescriptor.HARD_STATE_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.HEADER_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
+import io.grape.platform.Counters;
 import io.grape.platform.HotPath;
 import io.grape.platform.file.JournalFile;
 import io.grape.raft.journal.record.BatchFrame;
@@ -39,11 +40,11 @@ final class JournalWriter {
     private final JournalConfig config;
     private final SegmentTable segments;
     private final JournalBackEnd backEnd;
-    private final IoFailureLatch failureLatch;
+    private final IoFailureLatch failureLatch = new IoFailureLatch();
     private final BatchFrame frame;
     private final SegmentRepair repair;
     private final RecordVerifier verifier = new RecordVerifier();
-    private final JournalCounters counters = new JournalCounters();
+    private final Counters<JournalCounter> counters = new Counters<>(JournalCounter.class);
     private final Int2ObjectHashMap<GroupLog> groups = new Int2ObjectHashMap<>();
     private GroupLog[] dirty = new GroupLog[16];
     private int dirtyCount;
@@ -62,12 +63,11 @@ final class JournalWriter {
     private volatile long requestedSyncPosition;
     private volatile long syncedPosition;
 
-    JournalWriter(JournalConfig config, SegmentTable segments, IoFailureLatch failureLatch) {
+    JournalWriter(JournalConfig config, SegmentTable segments) {
         this.config = config;
         this.segments = segments;
         this.repair = new SegmentRepair(segments);
         this.backEnd = config.backEnd();
-        this.failureLatch = failureLatch;
         this.frame = new BatchFrame(config.maxBatchBytes(), config.salt());
         this.journalSalt = config.salt();
     }
@@ -208,7 +208,8 @@ final class JournalWriter {
         if (recycler != null) {
             recycler.onFlushed(framePosition, segments.positionOf(target.sequence(), offset));
         }
-        counters.countBatch(frame.frameLength());
+        counters.increment(JournalCounter.BATCHES);
+        counters.add(JournalCounter.WRITTEN_BYTES, frame.frameLength());
         frame.clear();
         publishSpaceUsage();
         long position = segments.positionOf(target.sequence(), offset);
@@ -269,14 +270,16 @@ final class JournalWriter {
         return liveBytes;
     }
 
-    JournalCounters counters() {
+    Counters<JournalCounter> counters() {
         return counters;
     }
 
     @HotPath
     void publishSpaceUsage() {
         long segmentCount = segments.lastSequence() - segments.firstSequence() + 1;
-        counters.updateSpaceUsage(liveBytes, segmentCount, config.segmentBytes());
+        counters.set(JournalCounter.LIVE_BYTES, liveBytes);
+        counters.set(JournalCounter.SEGMENTS, segmentCount);
+        counters.set(JournalCounter.JOURNAL_BYTES, segmentCount * config.segmentBytes());
     }
 
     /** Returns the bytes between the last batch and the segment's end. */
@@ -362,7 +365,7 @@ final class JournalWriter {
     private Segment nextSegment() {
         SegmentPool source = pool;
         if (source == null) {
-            throw new IllegalStateException("the journal was not started");
+            throw notStarted();
         }
         Segment next = source.take();
         long sequence = segments.lastSequence() + 1;

@@ -10,7 +10,7 @@ import static io.grape.raft.journal.record.RecordDescriptor.SNAPSHOT_MARK_LENGTH
 import static io.grape.raft.journal.record.RecordDescriptor.VOTED_FOR_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 
-import io.grape.codecs.FaultException;
+import io.grape.common.FaultException;
 import io.grape.raft.core.RaftLog;
 import io.grape.raft.journal.record.FrameReader;
 import io.grape.raft.journal.record.RecordDescriptor;

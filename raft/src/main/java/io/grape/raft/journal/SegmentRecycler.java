@@ -4,6 +4,7 @@ import static io.grape.raft.journal.record.RecordDescriptor.ENTRY;
 import static io.grape.raft.journal.record.RecordDescriptor.HEADER_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 
+import io.grape.platform.Counters;
 import io.grape.platform.HotPath;
 import io.grape.raft.journal.record.RecordDescriptor;
 import io.grape.raft.journal.segment.Segment;
@@ -33,7 +34,7 @@ final class SegmentRecycler {
     private final JournalWriter writer;
     private final SegmentTable segments;
     private final SegmentPool pool;
-    private final JournalCounters counters;
+    private final Counters<JournalCounter> counters;
     private @Nullable Segment victim;
     private GroupLog[] groups = new GroupLog[0];
     private long[] indexes = new long[0];
@@ -50,7 +51,7 @@ final class SegmentRecycler {
             JournalWriter writer,
             SegmentTable segments,
             SegmentPool pool,
-            JournalCounters counters) {
+            Counters<JournalCounter> counters) {
         this.config = config;
         this.writer = writer;
         this.segments = segments;
@@ -68,7 +69,7 @@ final class SegmentRecycler {
             pool.recycle(segments.removeFirst());
             victim = null;
             obsoleteSegment = null;
-            counters.countRecycled();
+            counters.increment(JournalCounter.RECYCLED_SEGMENTS);
             writer.publishSpaceUsage();
             work++;
         }
@@ -150,7 +151,7 @@ final class SegmentRecycler {
                 }
                 budget -= align(length);
                 offsets[next] = stage(oldest.buffer(), segments.offsetOf(position), length);
-                counters.countMoved(align(length));
+                counters.add(JournalCounter.MOVED_BYTES, align(length));
                 staged++;
             }
             next++;

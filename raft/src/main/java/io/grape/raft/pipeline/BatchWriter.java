@@ -1,7 +1,8 @@
 package io.grape.raft.pipeline;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
+import io.grape.platform.Counters;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftLimits;
 import io.grape.raft.core.Role;
@@ -25,7 +26,7 @@ final class BatchWriter {
     private final GroupTable groups;
     private final LongSupplier durablePosition;
     private final int flushBytes;
-    private final PipelineCounters counters;
+    private final Counters<PipelineCounter> counters;
     private final PendingSyncQueue pendingSyncs;
     private final SlotSet touched;
     private final int emptyBatchBytes;
@@ -41,7 +42,7 @@ final class BatchWriter {
             GroupTable groups,
             LongSupplier durablePosition,
             int flushBytes,
-            PipelineCounters counters) {
+            Counters<PipelineCounter> counters) {
         this.journal = journal;
         this.groups = groups;
         this.durablePosition = durablePosition;
@@ -139,7 +140,7 @@ final class BatchWriter {
             return 0;
         }
         addMarks();
-        counters.countFlush();
+        counters.increment(PipelineCounter.FLUSHES);
         return 1;
     }
 

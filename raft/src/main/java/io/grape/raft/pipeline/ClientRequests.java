@@ -1,6 +1,7 @@
 package io.grape.raft.pipeline;
 
 import io.grape.codecs.sbe.EntryType;
+import io.grape.platform.Counters;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftOutput;
@@ -20,7 +21,7 @@ final class ClientRequests {
 
     private final GroupTable groups;
     private final RequestSink sink;
-    private final PipelineCounters counters;
+    private final Counters<PipelineCounter> counters;
     private final PendingReads reads;
     private final long readTimeoutNs;
     private final RaftOutput output;
@@ -31,7 +32,7 @@ final class ClientRequests {
             GroupTable groups,
             PipelinePorts ports,
             PipelineConfig config,
-            PipelineCounters counters,
+            Counters<PipelineCounter> counters,
             RaftOutput output) {
         this.groups = groups;
         this.sink = ports.requests();
@@ -45,19 +46,19 @@ final class ClientRequests {
     /** Rejects a request for a group that this pipeline does not host, so that the client refreshes its routes. */
     @HotPath
     void rejectUnknownGroup(InboundSlot event) {
-        counters.countUnknownGroup();
+        counters.increment(PipelineCounter.UNKNOWN_GROUPS);
         sink.onRejected(event.sessionId, event.correlationId, RequestSink.NOT_LEADER, RaftGroup.NO_NODE);
     }
 
     @HotPath
     void rejectStorageFull(InboundSlot event) {
-        counters.countRejectedProposal();
+        counters.increment(PipelineCounter.REJECTED_PROPOSALS);
         sink.onRejected(event.sessionId, event.correlationId, RequestSink.STORAGE_FULL, groups.nodeId());
     }
 
     @HotPath
     void rejectOverload(InboundSlot event) {
-        counters.countRejectedProposal();
+        counters.increment(PipelineCounter.REJECTED_PROPOSALS);
         sink.onRejected(event.sessionId, event.correlationId, RequestSink.BACK_PRESSURE, groups.nodeId());
     }
 
@@ -66,10 +67,11 @@ final class ClientRequests {
     long propose(RaftGroup group, InboundSlot event, DirectBuffer body, int offset, long nowNs) {
         long index = group.propose(EntryType.COMMAND.value(), body, offset, event.length, nowNs, output);
         if (index < 0) {
-            counters.countRejectedProposal();
+            counters.increment(PipelineCounter.REJECTED_PROPOSALS);
             sink.onRejected(event.sessionId, event.correlationId, reasonOf(index), group.leaderNodeId());
         } else {
-            counters.countProposal();
+            // A fence would wait for the preceding copy of the entry.
+            counters.incrementRelease(PipelineCounter.PROPOSALS);
         }
         return index;
     }
@@ -133,7 +135,7 @@ final class ClientRequests {
         if (token < 0) {
             rejectRead(group, event, RequestSink.NOT_LEADER);
         } else if (!group.group.followerReadIndex(token, nowNs)) {
-            counters.countRejectedRead();
+            counters.increment(PipelineCounter.REJECTED_READS);
             reads.fail(token, sink, RequestSink.NOT_LEADER);
         }
     }
@@ -152,7 +154,7 @@ final class ClientRequests {
 
     @HotPath
     private void rejectRead(GroupSlot group, InboundSlot event, int reason) {
-        counters.countRejectedRead();
+        counters.increment(PipelineCounter.REJECTED_READS);
         sink.onRejected(event.sessionId, event.correlationId, reason, group.leaderNodeId());
     }
 

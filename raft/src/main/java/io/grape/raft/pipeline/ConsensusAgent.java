@@ -1,6 +1,7 @@
 package io.grape.raft.pipeline;
 
 import com.lmax.disruptor.EventPoller;
+import io.grape.platform.Counters;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.MessageList;
 import io.grape.raft.core.RaftGroup;
@@ -60,7 +61,7 @@ public final class ConsensusAgent implements Agent {
     private final LongSupplier durablePosition;
     private final PipelinePorts ports;
     private final NanoClock clock;
-    private final PipelineCounters counters = new PipelineCounters();
+    private final Counters<PipelineCounter> counters = new Counters<>(PipelineCounter.class);
 
     private final RaftOutput output;
     private final DurableOutbox outbox = new DurableOutbox(OUTBOX_BYTES);
@@ -187,7 +188,7 @@ public final class ConsensusAgent implements Agent {
     }
 
     /** Returns the pipeline's counters. */
-    public PipelineCounters counters() {
+    public Counters<PipelineCounter> counters() {
         return counters;
     }
 
@@ -268,7 +269,7 @@ public final class ConsensusAgent implements Agent {
             case InboundSlot.RAFT_MESSAGE -> onRaftMessage(event, body, offset);
             case InboundSlot.PROPOSAL -> onProposal(event, body, offset);
             case InboundSlot.READ -> onRead(event, body, offset);
-            default -> counters.countUnknownEvent();
+            default -> counters.increment(PipelineCounter.UNKNOWN_EVENTS);
         }
         inbound.releaseLargeBody(event);
         arenaEnd = event.arenaEnd;
@@ -292,7 +293,7 @@ public final class ConsensusAgent implements Agent {
         int slot =
                 RaftRoute.hasGroupId(length) ? groups.slotOf(RaftRoute.groupId(message, offset)) : GroupTable.NO_SLOT;
         if (slot == GroupTable.NO_SLOT) {
-            counters.countUnknownGroup();
+            counters.increment(PipelineCounter.UNKNOWN_GROUPS);
             return;
         }
         // Empty appends are shed too. Rejecting one would make the leader send its entries again at once.
@@ -312,7 +313,7 @@ public final class ConsensusAgent implements Agent {
     private void onHeartbeatBatch(DirectBuffer message, int offset, int length, boolean isShared) {
         HeartbeatAdapter heartbeat = heartbeats.adapter();
         if (heartbeat.wrap(message, offset, length) == HeartbeatAdapter.MALFORMED) {
-            counters.countMalformedFrame();
+            counters.increment(PipelineCounter.MALFORMED_FRAMES);
             return;
         }
         heartbeats.onFrame(heartbeat, dirty, nowNs);
@@ -322,7 +323,7 @@ public final class ConsensusAgent implements Agent {
                 groups.at(slot).group.step(heartbeat, nowNs, output);
                 dirty.add(slot);
             } else if (!isShared) {
-                counters.countUnknownGroup();
+                counters.increment(PipelineCounter.UNKNOWN_GROUPS);
             }
         }
     }
@@ -393,7 +394,7 @@ public final class ConsensusAgent implements Agent {
                     deferred.buffer(),
                     deferred.offset(i),
                     deferred.length(i))) {
-                counters.countOutboxFull();
+                counters.increment(PipelineCounter.OUTBOX_FULL);
             }
             work++;
         }
@@ -408,7 +409,7 @@ public final class ConsensusAgent implements Agent {
     private void send(MessageList messages, int i) {
         if (!ports.peers()
                 .send(messages.destinationNodeId(i), messages.buffer(), messages.offset(i), messages.length(i))) {
-            counters.countSendFailure();
+            counters.increment(PipelineCounter.SEND_FAILURES);
         }
     }
 
@@ -422,7 +423,7 @@ public final class ConsensusAgent implements Agent {
             wheel.schedule(slot, groups.at(slot).group.nextDueNs());
         }
         if (dirty.count() > 0) {
-            counters.countVisits(dirty.count());
+            counters.add(PipelineCounter.VISITS, dirty.count());
             dirty.clear();
         }
     }

@@ -1,5 +1,6 @@
 package io.grape.raft.pipeline;
 
+import io.grape.platform.Counters;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftConfig;
 import io.grape.raft.core.RaftGroup;
@@ -28,7 +29,7 @@ final class HeartbeatCoalescer {
 
     private final GroupTable groups;
     private final HeartbeatPublisher publisher;
-    private final PipelineCounters counters;
+    private final Counters<PipelineCounter> counters;
     private final FrameSink sink;
     private final NodeLiveness liveness;
     private final LeaderFailureDetector failureDetector;
@@ -37,7 +38,7 @@ final class HeartbeatCoalescer {
     private int hibernatingLeaderCount;
     private boolean heartbeatReceived;
 
-    HeartbeatCoalescer(GroupTable groups, PeerSender sender, PipelineCounters counters) {
+    HeartbeatCoalescer(GroupTable groups, PeerSender sender, Counters<PipelineCounter> counters) {
         RaftTiming timing = groups.config().timing();
         this.groups = groups;
         RaftConfig config = groups.config();
@@ -47,7 +48,7 @@ final class HeartbeatCoalescer {
         this.failureDetector = new LeaderFailureDetector(timing, sender);
         this.sink = (nodeId, frame, offset, length) -> {
             if (!sender.send(nodeId, frame, offset, length)) {
-                counters.countSendFailure();
+                counters.increment(PipelineCounter.SEND_FAILURES);
             }
         };
     }
@@ -87,7 +88,9 @@ final class HeartbeatCoalescer {
         for (int i = 0; i < failureDetector.count(); i++) {
             LeaderFailureDetector.Result result = failureDetector.check(i, nowNs);
             if (result == LeaderFailureDetector.Result.PROBE) {
-                counters.countFrames(publisher.sendResponses(emptyBatch, failureDetector.nodeId(i), true, sink));
+                counters.add(
+                        PipelineCounter.FRAMES,
+                        publisher.sendResponses(emptyBatch, failureDetector.nodeId(i), true, sink));
             } else if (result == LeaderFailureDetector.Result.STOPPED) {
                 onLeaderStopped(failureDetector.nodeId(i), dirty, nowNs, output);
             }
@@ -108,7 +111,7 @@ final class HeartbeatCoalescer {
             }
         }
         if (affectedGroups > 0) {
-            counters.countFastFailover();
+            counters.increment(PipelineCounter.FAST_FAILOVERS);
             LOG.info(
                     "Leader's port is closed, starting elections: node={} member={} groups={}",
                     groups.nodeId(),
@@ -173,7 +176,7 @@ final class HeartbeatCoalescer {
         }
         heartbeatReceived = false;
         if (frames > 0) {
-            counters.countFrames(frames);
+            counters.add(PipelineCounter.FRAMES, frames);
         }
         return frames;
     }

@@ -2,8 +2,7 @@ package io.grape.raft.pipeline;
 
 import io.grape.platform.HotPath;
 import io.grape.platform.NativeMemory;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,24 +26,12 @@ final class PayloadArena {
     /** Offset from which the producer checks whether it can return to the start. */
     static final int REWIND_OFFSET = 64 << 10;
 
-    private static final VarHandle RELEASED;
-
-    static {
-        try {
-            RELEASED = MethodHandles.lookup().findVarHandle(PayloadArena.class, "released", long.class);
-        } catch (ReflectiveOperationException ex) {
-            throw new ExceptionInInitializerError(ex);
-        }
-    }
-
     private final UnsafeBuffer buffer;
     private final int capacity;
+    private final AtomicLong released = new AtomicLong();
 
     private long claimed;
     private long cachedReleased;
-
-    @SuppressWarnings("unused") // written and read through RELEASED
-    private long released;
 
     /** @param capacity buffer size in bytes; a power of two */
     PayloadArena(int capacity) {
@@ -74,7 +61,7 @@ final class PayloadArena {
     long put(DirectBuffer source, int offset, int length) {
         int aligned = BitUtil.align(length, Long.BYTES);
         int index = (int) (claimed & (capacity - 1));
-        if (index >= REWIND_OFFSET && (long) RELEASED.getAcquire(this) == claimed) {
+        if (index >= REWIND_OFFSET && released.getAcquire() == claimed) {
             claimed += capacity - index;
             cachedReleased = claimed;
             index = 0;
@@ -82,7 +69,7 @@ final class PayloadArena {
         long start = index + aligned > capacity ? claimed + (capacity - index) : claimed;
         long end = start + aligned;
         if (end - cachedReleased > capacity) {
-            cachedReleased = Math.max(cachedReleased, (long) RELEASED.getAcquire(this));
+            cachedReleased = Math.max(cachedReleased, released.getAcquire());
             if (end - cachedReleased > capacity) {
                 return FULL;
             }
@@ -106,6 +93,6 @@ final class PayloadArena {
     /** Releases all space below a position. Consumer only. */
     @HotPath
     void releaseBelow(long position) {
-        RELEASED.setRelease(this, position);
+        released.setRelease(position);
     }
 }

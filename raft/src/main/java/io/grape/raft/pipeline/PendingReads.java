@@ -1,7 +1,7 @@
 package io.grape.raft.pipeline;
 
-import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.MessageLimits;
+import io.grape.common.MemoryBudget;
 import io.grape.platform.HotPath;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;

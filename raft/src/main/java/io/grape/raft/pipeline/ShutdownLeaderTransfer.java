@@ -33,11 +33,6 @@ public final class ShutdownLeaderTransfer {
         return done.await(timeoutNs, TimeUnit.NANOSECONDS);
     }
 
-    /** Returns whether no transferable leadership remains. */
-    public boolean isDone() {
-        return done.getCount() == 0;
-    }
-
     /** Starts any requested transfers and marks the affected groups dirty. Pipeline thread only. */
     @HotPath
     void poll(GroupTable groups, SlotSet dirty, long nowNs) {

@@ -76,8 +76,8 @@ final class ClusterChecker {
                 }
             }
         }
-        if (group.counters().snapshotsInstalled() > replica.checkedInstalls) {
-            replica.checkedInstalls = group.counters().snapshotsInstalled();
+        if (group.counters().snapshotsInstalled > replica.checkedInstalls) {
+            replica.checkedInstalls = group.counters().snapshotsInstalled;
             checkSnapshot(replica);
         }
         for (long index = Math.max(replica.checkedCommit + 1, replica.log.firstIndex());

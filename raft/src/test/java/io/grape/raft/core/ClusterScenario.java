@@ -292,7 +292,7 @@ class ClusterScenario {
         }
         assertThat(cluster.leader()).isSameAs(leader);
         assertThat(leader.group.term()).isEqualTo(term);
-        assertThat(leader.group.counters().elections()).isEqualTo(1);
+        assertThat(leader.group.counters().elections).isEqualTo(1);
         assertThat(leader.group.commitIndex()).isGreaterThan(860);
     }
 
@@ -350,7 +350,7 @@ class ClusterScenario {
         assertThat(leader.log.firstIndex()).isGreaterThan(lagging.log.lastIndex());
         cluster.healNetwork();
         cluster.awaitCommit(index);
-        assertThat(lagging.group.counters().snapshotsInstalled()).isEqualTo(1);
+        assertThat(lagging.group.counters().snapshotsInstalled).isEqualTo(1);
         assertThat(lagging.snapshots.chunksWritten).as("chunks of 4 KiB").isGreaterThan(3);
     }
 
@@ -370,6 +370,6 @@ class ClusterScenario {
         assertThat(cluster.checker.committed())
                 .as("a wiped node must not count towards the quorum")
                 .isEqualTo(before);
-        assertThat(leader.group.counters().staleIncarnations()).isPositive();
+        assertThat(leader.group.counters().staleIncarnations).isPositive();
     }
 }

@@ -104,7 +104,7 @@ class ElectionTest {
         replica.voteRequest(1, 1, 0, 0, false, false);
         replica.sync();
         replica.log.crash(0);
-        replica.group = new RaftGroup(replica.config, replica.log, replica.log.recovered(), replica.nowNs);
+        replica.group = TestGroups.newGroup(replica.config, replica.log, replica.log.recovered(), replica.nowNs);
         assertThat(single(replica.voteRequest(2, 1, 0, 0, false, false), SentMessage.VoteReply.class)
                         .granted())
                 .isFalse();
@@ -130,8 +130,11 @@ class ElectionTest {
     void electionTimeoutVariesWithSeed() {
         Set<Long> deadlines = new HashSet<>();
         for (int seed = 0; seed < 50; seed++) {
-            RaftConfig config = new RaftConfig(7, 0, List.of(0, 1, 2), SimCluster.TIMING, SimCluster.LIMITS, seed, 1);
-            long deadline = new RaftGroup(config, new MemoryLog(), HardState.NEW, 0).state().electionDeadlineNs;
+            RaftConfig config = new RaftConfig(
+                    7, 0, List.of(0, 1, 2), SimCluster.TIMING, SimCluster.LIMITS, seed, TestGroups.untracked(1));
+            long deadline = TestGroups.newGroup(config, new MemoryLog(), HardState.NEW, 0)
+                    .state()
+                    .electionDeadlineNs;
             assertThat(deadline).isBetween(100 * MS, 200 * MS);
             deadlines.add(deadline / MS);
         }
@@ -173,8 +176,8 @@ class ElectionTest {
 
     @Test
     void nonVoterNeverCampaigns() {
-        TestReplica replica =
-                new TestReplica(new RaftConfig(7, 0, List.of(1, 2), SimCluster.TIMING, SimCluster.LIMITS, 1, 1));
+        TestReplica replica = new TestReplica(
+                new RaftConfig(7, 0, List.of(1, 2), SimCluster.TIMING, SimCluster.LIMITS, 1, TestGroups.untracked(1)));
         for (int i = 0; i < 100; i++) {
             assertThat(replica.tick(50 * MS)).isEmpty();
         }
@@ -185,10 +188,10 @@ class ElectionTest {
     void rejectsHardStateInconsistentWithLog() {
         TestReplica replica = new TestReplica(1).withLog(new HardState(2, -1, 1), 1, 2);
         org.assertj.core.api.Assertions.assertThatIllegalArgumentException()
-                .isThrownBy(() -> new RaftGroup(replica.config, replica.log, new HardState(2, -1, 3), 0))
+                .isThrownBy(() -> TestGroups.newGroup(replica.config, replica.log, new HardState(2, -1, 3), 0))
                 .withMessageContaining("commitIndex=3");
         org.assertj.core.api.Assertions.assertThatIllegalArgumentException()
-                .isThrownBy(() -> new RaftGroup(replica.config, replica.log, new HardState(1, -1, 1), 0))
+                .isThrownBy(() -> TestGroups.newGroup(replica.config, replica.log, new HardState(1, -1, 1), 0))
                 .withMessageContaining("term=1");
     }
 

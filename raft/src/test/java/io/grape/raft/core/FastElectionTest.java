@@ -25,7 +25,8 @@ class FastElectionTest extends PitfallTests {
     private static final int RIVAL_WINS_GROUP = 7;
 
     private TestReplica follower(RaftTiming timing, int groupId) {
-        RaftConfig config = new RaftConfig(groupId, 0, List.of(0, 1, 2), timing, SimCluster.LIMITS, 42, 1);
+        RaftConfig config =
+                new RaftConfig(groupId, 0, List.of(0, 1, 2), timing, SimCluster.LIMITS, 42, TestGroups.untracked(1));
         TestReplica follower = new TestReplica(config, rules);
         follower.groupId = groupId;
         follower.append(LEADER, 1, 0, 0, 0, 1, 1);

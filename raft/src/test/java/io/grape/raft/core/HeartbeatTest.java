@@ -97,7 +97,7 @@ class HeartbeatTest {
         TestReplica follower = new TestReplica(3).withLog(new HardState(3, -1, 0), 1, 1, 3);
         follower.heartbeat(1, 3, 9, RaftLog.NULL_TERM, 1, 0);
         assertThat(follower.group.commitIndex()).isZero();
-        assertThat(follower.group.counters().malformed()).isEqualTo(1);
+        assertThat(follower.group.counters().malformed).isEqualTo(1);
     }
 
     @Test
@@ -116,9 +116,9 @@ class HeartbeatTest {
         TestReplica follower = new TestReplica(3);
         follower.heartbeat(1, 0, 0, 0, 1, 0);
         follower.heartbeat(1, 1, -1, 0, 1, 0);
-        assertThat(follower.group.counters().malformed()).isEqualTo(2);
+        assertThat(follower.group.counters().malformed).isEqualTo(2);
         follower.heartbeat(0, 1, 0, 0, 1, 0);
-        assertThat(follower.group.counters().foreign())
+        assertThat(follower.group.counters().foreign)
                 .as("the sender id equals the local node id")
                 .isEqualTo(1);
     }

@@ -55,7 +55,8 @@ final class HibernationFixtures {
     }
 
     static TestReplica follower(RaftRules rules, int groupId) {
-        RaftConfig config = new RaftConfig(groupId, 0, List.of(0, 1, 2), TIMING, SimCluster.LIMITS, 42, 1);
+        RaftConfig config =
+                new RaftConfig(groupId, 0, List.of(0, 1, 2), TIMING, SimCluster.LIMITS, 42, TestGroups.untracked(1));
         TestReplica follower = new TestReplica(config, rules, true);
         follower.groupId = groupId;
         follower.append(1, 1, 0, 0, 0, 1);

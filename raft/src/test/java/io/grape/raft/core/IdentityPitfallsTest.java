@@ -103,7 +103,7 @@ class IdentityPitfallsTest extends PitfallTests {
         assertThat(ofType(replica.voteRequest(1, 1, 0, 0, false, false), SentMessage.VoteReply.class))
                 .isEmpty();
         assertThat(replica.group.term()).isZero();
-        assertThat(replica.group.counters().votesWithheld()).isEqualTo(2);
+        assertThat(replica.group.counters().votesWithheld).isEqualTo(2);
         for (int i = 0; i < 100; i++) {
             replica.tick(10 * MS);
         }
@@ -182,7 +182,7 @@ class IdentityPitfallsTest extends PitfallTests {
         assertThat(replica.append(1, 1, 0, 0, 0))
                 .as("an earlier incarnation is rejected after a local restart")
                 .isEmpty();
-        assertThat(replica.group.counters().staleIncarnations()).isEqualTo(1);
+        assertThat(replica.group.counters().staleIncarnations).isEqualTo(1);
     }
 
     @Test
@@ -219,7 +219,7 @@ class IdentityPitfallsTest extends PitfallTests {
         assertThat(replica.group.role()).as("the pre-vote is not counted").isEqualTo(Role.PRE_CANDIDATE);
         replica.tick(300 * MS);
         assertThat(replica.voteRequest(1, 1, 0, 0, false, false)).isEmpty();
-        assertThat(replica.group.counters().storageMismatches()).isEqualTo(2);
+        assertThat(replica.group.counters().storageMismatches).isEqualTo(2);
         SentMessage.IdentityExchange response =
                 single(replica.identityExchange(1, IdentityVerdict.REQUEST, 0, 0), SentMessage.IdentityExchange.class);
         assertThat(response.verdict()).isEqualTo(IdentityVerdict.STORAGE_MISMATCH);
@@ -261,7 +261,7 @@ class IdentityPitfallsTest extends PitfallTests {
         assertThat(membership.storageId(2)).isEqualTo(STORAGE_ID + 2);
         leader.storageId = 201;
         leader.appendAccepted(1, 3, 1);
-        assertThat(leader.group.counters().storageMismatches()).isEqualTo(1);
+        assertThat(leader.group.counters().storageMismatches).isEqualTo(1);
     }
 
     @Test

@@ -21,7 +21,13 @@ class LearnerCatchUpTest {
     private static final long TICK_NS = 10 * MS;
 
     private final TestReplica leader = new TestReplica(new RaftConfig(
-                    TestReplica.GROUP, 0, List.of(0, 1, 2), SimCluster.TIMING, RaftLimits.DEFAULT, 42, 1))
+                    TestReplica.GROUP,
+                    0,
+                    List.of(0, 1, 2),
+                    SimCluster.TIMING,
+                    RaftLimits.DEFAULT,
+                    42,
+                    TestGroups.untracked(1)))
             .becomeLeader();
     private final long[] matchIndices = new long[LEARNER + 1];
     private int unreachableNode = RaftGroup.NO_NODE;

@@ -80,7 +80,7 @@ class MemberIdentityScenario {
         cluster.restart(leader.nodeId);
         cluster.run(1_000);
         assertThat(cluster.leader()).isSameAs(leader);
-        assertThat(leader.group.counters().storageMismatches()).isPositive();
+        assertThat(leader.group.counters().storageMismatches).isPositive();
     }
 
     @Test

@@ -65,8 +65,14 @@ class MixedLeaseSettingsTest extends PitfallTests {
 
     /** Copies a real follower's response to the first entry into the leader's buffer, and returns its length. */
     private int encodeFollowerResponse(RaftTiming timing) {
-        TestReplica follower = new TestReplica(
-                new RaftConfig(TestReplica.GROUP, FOLLOWER, leader.config.members(), timing, SimCluster.LIMITS, 42, 1));
+        TestReplica follower = new TestReplica(new RaftConfig(
+                TestReplica.GROUP,
+                FOLLOWER,
+                leader.config.members(),
+                timing,
+                SimCluster.LIMITS,
+                42,
+                TestGroups.untracked(1)));
         int length = follower.encodeAppend(0, 1, 0, 0, 0, 1);
         follower.group.step(follower.buffer(), 0, length, 0, follower.out);
         MessageList responses = follower.out.sendOnceDurable();

@@ -173,7 +173,7 @@ class RaftPaperTest {
             long last = leader.group.lastIndex();
             leader.append(1, leader.group.term(), 0, 0, 0, 2);
             assertThat(leader.group.lastIndex()).isEqualTo(last);
-            assertThat(leader.group.counters().foreign()).isEqualTo(1);
+            assertThat(leader.group.counters().foreign).isEqualTo(1);
         }
 
         @Test

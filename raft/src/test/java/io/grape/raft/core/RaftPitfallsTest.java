@@ -144,7 +144,7 @@ class RaftPitfallsTest extends PitfallTests {
         TestReplica leader = replica(3).becomeLeader();
         assertThat(leader.voteRequest(2, 9, 9, 8, false, false)).isEmpty();
         assertThat(leader.group.role()).isEqualTo(Role.LEADER);
-        assertThat(leader.group.counters().ignoredVoteRequests()).isEqualTo(1);
+        assertThat(leader.group.counters().ignoredVoteRequests).isEqualTo(1);
     }
 
     @Test
@@ -219,7 +219,7 @@ class RaftPitfallsTest extends PitfallTests {
         TestReplica leader = replica(3).withLog(new HardState(2, -1, 0), 1).becomeLeader();
         leader.reply(1, 2, AppendOutcome.ACCEPTED, 2, 1, 0, -1, 0);
         assertThat(leader.group.commitIndex()).isZero();
-        assertThat(leader.group.counters().stale()).isPositive();
+        assertThat(leader.group.counters().stale).isPositive();
     }
 
     @Test
@@ -241,7 +241,7 @@ class RaftPitfallsTest extends PitfallTests {
         replica.append(2, 2, 1, 1, 0, 2, 2);
         replica.group.onDurable(1, 3, replica.nowNs, replica.out);
         assertThat(replica.group.durableIndex()).isZero();
-        assertThat(replica.group.counters().staleDurableAcks()).isEqualTo(1);
+        assertThat(replica.group.counters().staleDurableAcks).isEqualTo(1);
         replica.group.onDurable(2, 3, replica.nowNs, replica.out);
         assertThat(replica.group.durableIndex()).isEqualTo(3);
     }
@@ -278,7 +278,7 @@ class RaftPitfallsTest extends PitfallTests {
         assertThat(replica.voteRequest(1, 1, 0, 0, false, false)).isEmpty();
         assertThat(replica.voteReply(1, 1, true, false)).isEmpty();
         assertThat(replica.appendAccepted(1, 1, 1)).isEmpty();
-        assertThat(replica.group.counters().foreign()).isEqualTo(4);
+        assertThat(replica.group.counters().foreign).isEqualTo(4);
         assertThat(replica.group.term()).isZero();
     }
 
@@ -392,8 +392,9 @@ class RaftPitfallsTest extends PitfallTests {
         assertThat(reply.installed()).isTrue();
         assertThat(follower.snapshots.index()).isZero();
         assertThat(follower.group.lastIndex()).isEqualTo(3);
-        TestReplica newMember =
-                new TestReplica(new RaftConfig(7, 0, List.of(), SimCluster.TIMING, SimCluster.LIMITS, 1, 1), rules);
+        TestReplica newMember = new TestReplica(
+                new RaftConfig(7, 0, List.of(), SimCluster.TIMING, SimCluster.LIMITS, 1, TestGroups.untracked(1)),
+                rules);
         assertThat(single(newMember.chunk(1, 1, 9, 1, 100, 0, 60), SentMessage.ChunkReply.class))
                 .isEqualTo(new SentMessage.ChunkReply(1, false, 9, 60, false));
         assertThat(single(newMember.chunk(1, 1, 9, 1, 100, 30, 70), SentMessage.ChunkReply.class)
@@ -434,7 +435,7 @@ class RaftPitfallsTest extends PitfallTests {
         leader.sync();
         leader.appendAccepted(1, last, 2);
         assertThat(leader.group.commitIndex()).isEqualTo(1);
-        assertThat(leader.group.counters().staleIncarnations()).isEqualTo(1);
+        assertThat(leader.group.counters().staleIncarnations).isEqualTo(1);
         leader.incarnation = 6;
         leader.voteRequest(1, 9, 9, 9, false, false);
         assertThat(leader.group.state().peers.find(1).match()).isZero();

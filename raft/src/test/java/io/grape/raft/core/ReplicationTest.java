@@ -111,7 +111,7 @@ class ReplicationTest {
         assertThat(ofType(leader.tick(9 * MS), SentMessage.Append.class)).isEmpty();
         List<SentMessage.Append> probes = ofType(leader.tick(4 * MS), SentMessage.Append.class);
         assertThat(probes).hasSize(2).allMatch(a -> a.entries() == 0 && a.prevLogIndex() == index);
-        assertThat(leader.group.counters().retransmits()).isEqualTo(2);
+        assertThat(leader.group.counters().retransmits).isEqualTo(2);
         assertThat(ofType(leader.appendAccepted(1, index, probes.get(0).requestId()), SentMessage.Append.class))
                 .noneMatch(a -> a.entries() > 0);
         List<SentMessage> resent = leader.appendConflict(2, probes.get(1).requestId(), -1, index);
@@ -263,7 +263,7 @@ class ReplicationTest {
         for (int truncatedLength = 0; truncatedLength < length; truncatedLength++) {
             replica.step(truncatedLength);
         }
-        assertThat(replica.group.counters().malformed()).isEqualTo(length);
+        assertThat(replica.group.counters().malformed).isEqualTo(length);
         java.util.Random random = new java.util.Random(1);
         for (int i = 0; i < 20_000; i++) {
             replica.buffer().putBytes(0, validMessage);

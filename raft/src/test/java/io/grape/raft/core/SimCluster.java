@@ -89,7 +89,7 @@ final class SimCluster {
             List<Integer> initialMembers = id < voters ? members : List.of();
             NodeIncarnation identity = tracked
                     ? new NodeIncarnation(id + 1, Incarnation.of(1, id + 1), BootstrapPolicy.ALL_MEMBERS, false)
-                    : NodeIncarnation.ofIncarnation(1);
+                    : TestGroups.untracked(1);
             RaftConfig config = new RaftConfig(7, id, initialMembers, effectiveTiming, LIMITS, seed, identity);
             boolean coalesceHeartbeats = seed % 2 == 0;
             SimReplica replica =

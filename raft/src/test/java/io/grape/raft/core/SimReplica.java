@@ -190,7 +190,7 @@ final class SimReplica {
                             identity().mayLoseWrites()),
                     nowNs);
         } else {
-            restartAs(NodeIncarnation.ofIncarnation(0), nowNs);
+            restartAs(TestGroups.untracked(0), nowNs);
         }
     }
 

@@ -84,7 +84,14 @@ final class TestReplica {
     }
 
     static RaftConfig configOf(int size, RaftTiming timing) {
-        return new RaftConfig(GROUP, 0, IntStream.range(0, size).boxed().toList(), timing, SimCluster.LIMITS, 42, 1);
+        return new RaftConfig(
+                GROUP,
+                0,
+                IntStream.range(0, size).boxed().toList(),
+                timing,
+                SimCluster.LIMITS,
+                42,
+                TestGroups.untracked(1));
     }
 
     /** Fills the log with durable entries of the given terms and restarts with the given hard state. */

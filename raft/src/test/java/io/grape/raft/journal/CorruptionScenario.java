@@ -57,7 +57,7 @@ class CorruptionScenario {
 
     private void write(Random random) {
         expectedStates.clear();
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             int count = 10 + random.nextInt(60);
             for (int i = 0; i < count; i++) {
                 Set<Integer> groups = new HashSet<>();
@@ -78,7 +78,7 @@ class CorruptionScenario {
                 expectedStates.add(ExpectedState.of(journal.group(groupId)));
             }
             awaitNoSegmentBelow((journal.writtenPosition() - 1) / Journals.SEGMENT_BYTES
-                    - journal.counters().journalBytes() / Journals.SEGMENT_BYTES
+                    - journal.counters().get(JournalCounter.JOURNAL_BYTES) / Journals.SEGMENT_BYTES
                     + 1);
         }
     }
@@ -179,7 +179,7 @@ class CorruptionScenario {
         }
         List<String> firstStates = new ArrayList<>();
         for (int attempt = 0; attempt < 3; attempt++) {
-            try (Journal journal = Journal.openForRepair(CONFIG, disk)) {
+            try (Journal journal = Journals.openForRepair(CONFIG, disk)) {
                 for (int groupId = 1; groupId <= GROUPS; groupId++) {
                     GroupLog log = journal.group(groupId);
                     String description = label + " open " + attempt + " group " + groupId;

@@ -4,8 +4,8 @@ import static io.grape.raft.journal.Journals.append;
 import static io.grape.raft.journal.Journals.assertEntry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
 import io.grape.raft.core.HardState;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,8 +72,8 @@ class CrashPointScenario {
         files.beforeOperation(operation -> crashes.add(new Crash(operation, synced, kind.of(files, random))));
         try (Journal journal = Journal.open(config(), files)) {
             run(journal);
-            assertThat(journal.counters().recycledSegments()).isGreaterThan(5);
-            assertThat(journal.counters().movedBytes()).isPositive();
+            assertThat(journal.counters().get(JournalCounter.RECYCLED_SEGMENTS)).isGreaterThan(5);
+            assertThat(journal.counters().get(JournalCounter.MOVED_BYTES)).isPositive();
         }
         files.beforeOperation(operation -> {});
         return crashes;

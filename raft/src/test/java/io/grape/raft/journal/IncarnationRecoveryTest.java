@@ -93,7 +93,7 @@ class IncarnationRecoveryTest {
             }
             journal.flush();
             journal.sync();
-            assertThat(journal.counters().recycledSegments())
+            assertThat(journal.counters().get(JournalCounter.RECYCLED_SEGMENTS))
                     .as("the first segment was recycled")
                     .isPositive();
         }

@@ -5,14 +5,11 @@ import static io.grape.raft.journal.Journals.assertEntry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FaultException;
-import io.grape.codecs.FaultException.Severity;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
+import io.grape.common.FaultException.Severity;
 import io.grape.raft.journal.segment.SegmentPool;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import org.agrona.concurrent.AgentTerminationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -158,8 +155,7 @@ class JournalFaultTest {
     @Test
     void syncAgentPublishesOnlySyncedPositions() {
         try (Journal journal = open()) {
-            RecordingListener listener = new RecordingListener();
-            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> 0, listener);
+            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> 0, _ -> {});
             assertThat(agent.doWork()).isZero();
             append(journal.group(1), 1, 10);
             long first = journal.flush();
@@ -170,24 +166,19 @@ class JournalFaultTest {
             long second = journal.flush();
             agent.doWork();
             assertThat(agent.doWork()).isZero();
-            assertThat(listener.positions).containsExactly(first, second);
+            assertThat(agent.durablePosition()).isEqualTo(second);
             assertThat(agent.roleName()).isEqualTo("grape-sync-0");
-            assertThat(agent.failure()).isNull();
         }
     }
 
     @Test
     void syncAgentReportsFailureWithoutAdvancingPosition() {
         try (Journal journal = open()) {
-            RecordingListener listener = new RecordingListener();
-            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> 0, listener);
+            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> 0, _ -> {});
             append(journal.group(1), 1, 10);
             long position = journal.flush();
             files.failSync = true;
-            assertThatThrownBy(agent::doWork).isInstanceOf(AgentTerminationException.class);
-            assertThat(agent.failure()).isNotNull();
-            assertThat(listener.fault).isSameAs(agent.failure());
-            assertThat(listener.positions).isEmpty();
+            assertThatThrownBy(agent::doWork).isInstanceOf(FaultException.class);
             assertThat(agent.durablePosition()).isLessThan(position);
         }
     }
@@ -197,7 +188,7 @@ class JournalFaultTest {
         JournalConfig config = Journals.smallConfig(directory, backEnd).withSyncPolicy(SyncPolicy.ASYNC, 1_000_000);
         long[] nowNs = {5};
         try (Journal journal = Journal.open(config, files)) {
-            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> nowNs[0], new RecordingListener());
+            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> nowNs[0], _ -> {});
             agent.doWork();
             append(journal.group(1), 1, 10);
             long position = journal.flush();
@@ -221,27 +212,12 @@ class JournalFaultTest {
     void nonePolicyAcknowledgesWithoutSync() {
         JournalConfig config = Journals.smallConfig(directory, backEnd).withSyncPolicy(SyncPolicy.NONE, 1);
         try (Journal journal = Journal.open(config, files)) {
-            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> Long.MAX_VALUE, new RecordingListener());
+            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> Long.MAX_VALUE, _ -> {});
             append(journal.group(1), 1, 10);
             long position = journal.flush();
             assertThat(agent.doWork()).isPositive();
             assertThat(agent.durablePosition()).isEqualTo(position);
             assertThat(journal.syncedPosition()).isLessThan(position);
-        }
-    }
-
-    private static final class RecordingListener implements JournalSyncAgent.Listener {
-        private final List<Long> positions = new ArrayList<>();
-        private FaultException fault;
-
-        @Override
-        public void onDurable(long position) {
-            positions.add(position);
-        }
-
-        @Override
-        public void onSyncFailed(FaultException failure) {
-            fault = failure;
         }
     }
 

@@ -6,9 +6,9 @@ import static io.grape.raft.journal.Journals.segments;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
 import io.grape.raft.core.HardState;
 import io.grape.raft.journal.record.RecordDescriptor;
 import io.grape.raft.journal.segment.SegmentDescriptor;

@@ -3,7 +3,7 @@ package io.grape.raft.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FaultException;
+import io.grape.common.FaultException;
 import io.grape.platform.file.PlatformFiles;
 import io.grape.raft.core.identity.IncarnationTable;
 import java.io.IOException;
@@ -32,7 +32,7 @@ class JournalSetTest {
                 (directory, _, id) -> JournalConfig.defaults(directory, 1, id)
                         .withSizes(16 << 10, 4 << 10, 1 << 10)
                         .withMinFreeAndSalt(minFreeBytes, 7),
-                config -> Journal.openForRepair(config, new PlatformFiles()));
+                config -> Journals.openForRepair(config, new PlatformFiles()));
     }
 
     /** Writes logs that span several segments, with compacted prefixes, uncommitted suffixes and unfinished repairs. */

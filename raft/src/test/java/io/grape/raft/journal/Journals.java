@@ -29,6 +29,11 @@ final class Journals {
                 .withMinFreeAndSalt(0, 77);
     }
 
+    /** Opens a journal for repair, without a known synced position or a veto. */
+    static Journal openForRepair(JournalConfig config, FileOps files) {
+        return Journal.openForRepair(config, files, 0, _ -> {});
+    }
+
     /** Returns a configuration with a space amplification limit of 2. */
     static JournalConfig withLowAmplification(JournalConfig base) {
         return new JournalConfig(

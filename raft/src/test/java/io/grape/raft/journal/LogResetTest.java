@@ -47,14 +47,14 @@ class LogResetTest {
     @Test
     void resetLogKeepsTermVoteAndAcknowledgedIndexAcrossRestarts() {
         write();
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             journal.group(1).beginRepair(2990);
             assertLogReset(journal, 3030);
             journal.flush();
             journal.sync();
         }
         for (int restart = 0; restart < 3; restart++) {
-            try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+            try (Journal journal = Journals.openForRepair(CONFIG, files)) {
                 assertLogReset(journal, 3030 + restart);
                 // A reset can be repeated, and the repair index only increases.
                 journal.group(1).beginRepair(3031 + restart);
@@ -66,7 +66,7 @@ class LogResetTest {
     @Test
     void resetLogAcceptsEntriesFromIndexOne() {
         write();
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             log.beginRepair(0);
             journal.flush();
@@ -98,7 +98,7 @@ class LogResetTest {
     @Test
     void snapshotReplacesLostEntries() {
         write();
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             log.beginRepair(0);
             journal.flush();

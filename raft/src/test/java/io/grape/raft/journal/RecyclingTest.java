@@ -4,8 +4,8 @@ import static io.grape.raft.journal.Journals.append;
 import static io.grape.raft.journal.Journals.assertEntry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
 import io.grape.platform.testing.Wait;
 import io.grape.raft.core.HardState;
 import java.nio.file.Path;
@@ -42,11 +42,12 @@ class RecyclingTest {
                 journal.sync();
                 journal.maintain();
             }
-            assertThat(journal.counters().recycledSegments()).isGreaterThan(50);
-            assertThat(journal.counters().journalBytes()).isLessThanOrEqualTo(4 * Journals.SEGMENT_BYTES);
-            assertThat(journal.counters().liveBytes()).isEqualTo(5 * 432);
-            assertThat(journal.counters().spaceAmplification()).isLessThan(8);
-            assertThat(journal.counters().writeAmplification()).isEqualTo(1);
+            assertThat(journal.counters().get(JournalCounter.RECYCLED_SEGMENTS)).isGreaterThan(50);
+            assertThat(journal.counters().get(JournalCounter.JOURNAL_BYTES))
+                    .isLessThanOrEqualTo(4 * Journals.SEGMENT_BYTES);
+            assertThat(journal.counters().get(JournalCounter.LIVE_BYTES)).isEqualTo(5 * 432);
+            assertThat(JournalCounter.spaceAmplification(journal.counters())).isLessThan(8);
+            assertThat(JournalCounter.writeAmplification(journal.counters())).isEqualTo(1);
         }
         assertThat(directory.toFile().list()).hasSizeLessThan(12);
         try (Journal journal = Journal.open(Journals.smallConfig(directory, backEnd))) {
@@ -56,7 +57,7 @@ class RecyclingTest {
                 assertEntry(log, index, 1, 400);
             }
             assertThat(journal.group(1).hardState()).isEqualTo(new HardState(1, 1, 600));
-            assertThat(journal.counters().liveBytes()).isEqualTo(5 * 432);
+            assertThat(journal.counters().get(JournalCounter.LIVE_BYTES)).isEqualTo(5 * 432);
         }
     }
 
@@ -97,10 +98,10 @@ class RecyclingTest {
                     assertEntry(idle, index, 1, 400);
                 }
             }
-            assertThat(journal.counters().movedBytes()).isPositive();
-            assertThat(journal.counters().writeAmplification()).isGreaterThan(1);
-            assertThat(journal.counters().journalBytes()).isLessThan(8 * Journals.SEGMENT_BYTES);
-            assertThat(journal.counters().recycledSegments()).isGreaterThan(20);
+            assertThat(journal.counters().get(JournalCounter.MOVED_BYTES)).isPositive();
+            assertThat(JournalCounter.writeAmplification(journal.counters())).isGreaterThan(1);
+            assertThat(journal.counters().get(JournalCounter.JOURNAL_BYTES)).isLessThan(8 * Journals.SEGMENT_BYTES);
+            assertThat(journal.counters().get(JournalCounter.RECYCLED_SEGMENTS)).isGreaterThan(20);
         }
         try (Journal journal = Journal.open(config, files.copy())) {
             for (int index = 1; index <= 6; index++) {
@@ -119,7 +120,7 @@ class RecyclingTest {
             append(idle, 1, 8);
             GroupLog busy = journal.group(2);
             write(journal, busy, 80);
-            long before = journal.counters().journalBytes();
+            long before = journal.counters().get(JournalCounter.JOURNAL_BYTES);
 
             busy.compactTo(40, 1);
             for (int cycle = 0; cycle < 4; cycle++) {
@@ -128,8 +129,8 @@ class RecyclingTest {
                 journal.maintain();
             }
 
-            assertThat(journal.counters().journalBytes()).isLessThan(before * 2 / 3);
-            assertThat(journal.counters().movedBytes()).isEqualTo(40);
+            assertThat(journal.counters().get(JournalCounter.JOURNAL_BYTES)).isLessThan(before * 2 / 3);
+            assertThat(journal.counters().get(JournalCounter.MOVED_BYTES)).isEqualTo(40);
             assertEntry(idle, 1, 1, 8);
         }
     }
@@ -152,16 +153,16 @@ class RecyclingTest {
                 journal.sync();
                 journal.maintain();
             }
-            assertThat(journal.counters().movedBytes()).isZero();
-            assertThat(journal.counters().recycledSegments()).isZero();
+            assertThat(journal.counters().get(JournalCounter.MOVED_BYTES)).isZero();
+            assertThat(journal.counters().get(JournalCounter.RECYCLED_SEGMENTS)).isZero();
             idle.appliedThrough(2);
             for (int cycle = 0; cycle < 4; cycle++) {
                 journal.maintain();
                 journal.flush();
                 journal.sync();
             }
-            assertThat(journal.counters().movedBytes()).isEqualTo(2 * 432);
-            assertThat(journal.counters().recycledSegments()).isPositive();
+            assertThat(journal.counters().get(JournalCounter.MOVED_BYTES)).isEqualTo(2 * 432);
+            assertThat(journal.counters().get(JournalCounter.RECYCLED_SEGMENTS)).isPositive();
         }
     }
 
@@ -190,7 +191,7 @@ class RecyclingTest {
             assertEntry(idle, 2, 2, 50);
             assertThat(idle.lastIndex()).isEqualTo(2);
             journal.maintain();
-            assertThat(journal.counters().liveBytes()).isEqualTo(136 + 88);
+            assertThat(journal.counters().get(JournalCounter.LIVE_BYTES)).isEqualTo(136 + 88);
         }
         try (Journal journal = Journal.open(config, files.copy())) {
             assertEntry(journal.group(1), 1, 1, 100);
@@ -204,7 +205,7 @@ class RecyclingTest {
         JournalConfig config =
                 Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.NONE, 1);
         try (Journal journal = Journal.open(config, new VirtualFiles())) {
-            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> 0, new NoOpListener());
+            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> 0, _ -> {});
             GroupLog log = journal.group(1);
             for (int i = 0; i < 200; i++) {
                 append(log, 1, 400);
@@ -213,7 +214,7 @@ class RecyclingTest {
                 agent.doWork();
                 journal.maintain();
             }
-            assertThat(journal.counters().recycledSegments()).isGreaterThan(15);
+            assertThat(journal.counters().get(JournalCounter.RECYCLED_SEGMENTS)).isGreaterThan(15);
         }
     }
 
@@ -270,16 +271,6 @@ class RecyclingTest {
             assertThat(fault).isNotNull();
             assertThat(fault.severity()).isEqualTo(FaultException.Severity.FAIL_NODE);
             assertThat(fault.code()).isEqualTo(ErrorCode.IO_FAILURE);
-        }
-    }
-
-    private static final class NoOpListener implements JournalSyncAgent.Listener {
-        @Override
-        public void onDurable(long position) {}
-
-        @Override
-        public void onSyncFailed(FaultException fault) {
-            throw fault;
         }
     }
 }

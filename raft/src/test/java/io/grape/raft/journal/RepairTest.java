@@ -5,7 +5,7 @@ import static io.grape.raft.journal.Journals.assertEntry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FaultException;
+import io.grape.common.FaultException;
 import io.grape.platform.testing.Wait;
 import io.grape.raft.core.HardState;
 import io.grape.raft.journal.segment.SegmentDescriptor;
@@ -67,7 +67,7 @@ class RepairTest {
         write(9);
         corrupt(batchEnds.get(4) - 100);
         assertThatThrownBy(() -> Journal.open(CONFIG, files.copy())).isInstanceOf(FaultException.class);
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             assertThat(journal.corruptions()).hasSize(1);
             assertThat(log.isUnderRepair()).isTrue();
@@ -86,7 +86,7 @@ class RepairTest {
     void matchingGroupStateClearsSuspectGroup() {
         write(40);
         corrupt(batchEnds.get(1) - 100);
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             assertThat(journal.group(1).isUnderRepair()).isTrue();
             // Group 2 had no records in the corrupt batch, so its state at the start of the next segment matches.
             assertThat(journal.group(2).isUnderRepair()).isFalse();
@@ -98,14 +98,14 @@ class RepairTest {
     void repairContinuesAcrossRestartsUntilEntriesAreRestored() {
         write(9);
         corrupt(batchEnds.get(4) - 100);
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             append(log, 1, 200);
             append(log, 1, 200);
             log.hardState(2, 3, 5);
             journal.flush();
         }
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             assertThat(log.isUnderRepair()).isTrue();
             assertThat(log.repairThrough()).isEqualTo(9);
@@ -122,7 +122,7 @@ class RepairTest {
             assertThat(log.isUnderRepair()).isFalse();
         }
         for (int restart = 0; restart < 3; restart++) {
-            try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+            try (Journal journal = Journals.openForRepair(CONFIG, files)) {
                 GroupLog log = journal.group(1);
                 assertThat(log.isUnderRepair()).isFalse();
                 assertThat(journal.group(1).hardState()).isEqualTo(new HardState(2, 3, 9));
@@ -143,7 +143,7 @@ class RepairTest {
     void repairStateSurvivesRecyclingOfCorruptSegment() {
         write(9);
         corrupt(batchEnds.get(4) - 100);
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             log.compactTo(3, 1);
             journal.group(2).compactTo(1, 1);
@@ -153,7 +153,7 @@ class RepairTest {
                 journal.sync();
                 journal.maintain();
             }
-            assertThat(journal.counters().recycledSegments()).isPositive();
+            assertThat(journal.counters().get(JournalCounter.RECYCLED_SEGMENTS)).isPositive();
             awaitNoSegment(0);
         }
         try (Journal journal = Journal.open(CONFIG, files)) {
@@ -174,7 +174,7 @@ class RepairTest {
             }
             VirtualFiles corrupted = files.copy();
             corrupt(corrupted, position);
-            try (Journal journal = Journal.openForRepair(CONFIG, corrupted)) {
+            try (Journal journal = Journals.openForRepair(CONFIG, corrupted)) {
                 GroupLog log = journal.group(1);
                 for (long index = 1; index <= log.lastIndex(); index++) {
                     assertEntry(log, index, 1, 200);
@@ -192,7 +192,7 @@ class RepairTest {
     void voteInBatchThatEndsRepairIsPreserved() {
         write(9);
         corrupt(batchEnds.get(4) - 100);
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             while (log.lastIndex() < 9) {
                 append(log, 2, 200);
@@ -203,7 +203,7 @@ class RepairTest {
             log.hardState(3, 2, 9);
             journal.flush();
         }
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             assertThat(journal.group(1).isUnderRepair()).isFalse();
             assertThat(journal.group(1).hardState()).isEqualTo(new HardState(3, 2, 9));
         }
@@ -214,7 +214,7 @@ class RepairTest {
         write(15);
         // This batch contains all of group 2's writes; the second segment starts with its state.
         corrupt(batchEnds.get(0) - 100);
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(2);
             assertThat(log.isUnderRepair()).isTrue();
             assertThat(log.repairThrough()).isEqualTo(1);
@@ -227,7 +227,7 @@ class RepairTest {
         write(9);
         corrupt(batchEnds.get(4) - 100);
         long voteBatchEnd;
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             append(log, 2, 200);
             log.hardState(5, 2, 3);
@@ -239,7 +239,7 @@ class RepairTest {
             }
         }
         corrupt(voteBatchEnd - 100);
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             assertThat(log.isUnderRepair()).isTrue();
             assertThat(log.repairThrough()).isEqualTo(9);
@@ -267,7 +267,7 @@ class RepairTest {
             journal.sync();
         }
         corrupt(voteBatchEnd - 50);
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             assertThat(log.isUnderRepair()).isTrue();
             assertThat(log.termAt(log.lastIndex())).isEqualTo(3);
@@ -287,13 +287,14 @@ class RepairTest {
             idle.appliedThrough(2);
             GroupLog busy = journal.group(2);
             // Write until the originals have been recycled, then until a new segment follows the copies.
-            while (journal.counters().recycledSegments() < 1) {
+            while (journal.counters().get(JournalCounter.RECYCLED_SEGMENTS) < 1) {
                 append(busy, 1, 400);
                 busy.compactTo(busy.lastIndex(), 1);
-                long movedBefore = journal.counters().movedBytes();
+                long movedBefore = journal.counters().get(JournalCounter.MOVED_BYTES);
                 journal.maintain();
                 long position = journal.flush();
-                copyBatchEnd = journal.counters().movedBytes() > movedBefore ? position : copyBatchEnd;
+                copyBatchEnd =
+                        journal.counters().get(JournalCounter.MOVED_BYTES) > movedBefore ? position : copyBatchEnd;
                 journal.sync();
             }
             long sequence = journal.writtenPosition() / Journals.SEGMENT_BYTES;
@@ -305,7 +306,7 @@ class RepairTest {
             }
         }
         corrupt(copyBatchEnd - 100);
-        try (Journal journal = Journal.openForRepair(config, files)) {
+        try (Journal journal = Journals.openForRepair(config, files)) {
             GroupLog log = journal.group(1);
             assertThat(log.isUnderRepair()).isTrue();
             assertThat(log.repairThrough()).isEqualTo(2);
@@ -319,7 +320,7 @@ class RepairTest {
         write(9);
         corrupt(batchEnds.get(4) - 100);
         long replacementBatchEnd;
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             log.hardState(3, 2, 3);
             append(log, 2, 200);
@@ -340,7 +341,7 @@ class RepairTest {
             journal.sync();
         }
         corrupt(replacementBatchEnd - 100);
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             assertThat(log.isUnderRepair()).isTrue();
             assertThat(log.lastIndex()).isEqualTo(3);
@@ -352,7 +353,7 @@ class RepairTest {
     void compactionDuringRepairKeepsLaterEntriesAfterRestart() {
         write(9);
         corrupt(batchEnds.get(4) - 100);
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             append(log, 1, 200);
             journal.flush();
@@ -368,7 +369,7 @@ class RepairTest {
         }
         // The entries up to the snapshot mark have been recycled, so only the mark records that later entries are
         // retained.
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             assertThat(journal.corruptions()).isEmpty();
             assertThat(log.firstIndex()).isEqualTo(4);

@@ -5,8 +5,8 @@ import static io.grape.raft.journal.Journals.assertEntry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
 import io.grape.platform.file.JournalFile;
 import io.grape.platform.file.PlatformFiles;
 import io.grape.raft.journal.segment.SegmentDescriptor;
@@ -80,7 +80,7 @@ class UnreadableSegmentTest {
             bytes.put(20, (byte) (bytes.get(20) ^ 1));
             assertRejected(corrupted.copy(), file);
             for (int restart = 0; restart < 2; restart++) {
-                try (Journal journal = Journal.openForRepair(CONFIG, corrupted)) {
+                try (Journal journal = Journals.openForRepair(CONFIG, corrupted)) {
                     assertThat(journal.corruptions()).singleElement().asString().contains(file.toString());
                     GroupLog log = journal.group(1);
                     assertThat(log.isUnderRepair()).isFalse();
@@ -105,7 +105,7 @@ class UnreadableSegmentTest {
                 bytes.put(offset, (byte) 0x55);
             }
             assertRejected(corrupted.copy(), file);
-            try (Journal journal = Journal.openForRepair(CONFIG, corrupted)) {
+            try (Journal journal = Journals.openForRepair(CONFIG, corrupted)) {
                 GroupLog log = journal.group(1);
                 assertThat(log.isUnderRepair()).isTrue();
                 assertThat(log.repairThrough()).isEqualTo(ENTRIES);
@@ -129,7 +129,7 @@ class UnreadableSegmentTest {
                 assertThatThrownBy(() -> Journal.open(CONFIG, standalone))
                         .isInstanceOf(FaultException.class)
                         .hasMessageContaining("virtual");
-                try (Journal journal = Journal.openForRepair(CONFIG, corrupted)) {
+                try (Journal journal = Journals.openForRepair(CONFIG, corrupted)) {
                     assertThat(journal.corruptions()).isNotEmpty();
                     GroupLog log = journal.group(1);
                     assertThat(log.isUnderRepair()).isTrue();
@@ -145,7 +145,7 @@ class UnreadableSegmentTest {
     @Test
     void scrubReportsUnreadableSegmentWithoutMappingIt() {
         files.makeUnreadable(segments(files).getFirst(), JournalFile.PAGE_BYTES);
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(2);
             append(log, 1, ENTRY_BYTES);
             journal.newScrubber().step(1);
@@ -158,7 +158,7 @@ class UnreadableSegmentTest {
     void unreadableSegmentIsDeletedInsteadOfReused() {
         Path file = segments(files).getFirst();
         files.makeUnreadable(file, JournalFile.PAGE_BYTES);
-        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+        try (Journal journal = Journals.openForRepair(CONFIG, files)) {
             journal.group(1).beginRepair(ENTRIES);
             GroupLog log = journal.group(2);
             for (int index = 1; index <= 4 * ENTRIES; index++) {
@@ -178,7 +178,7 @@ class UnreadableSegmentTest {
         int page = CONFIG.segmentBytes() - JournalFile.PAGE_BYTES;
         files.makeUnreadable(last, page);
         assertRejected(files, last);
-        assertThatThrownBy(() -> Journal.openForRepair(CONFIG, files))
+        assertThatThrownBy(() -> Journals.openForRepair(CONFIG, files))
                 .isInstanceOf(FaultException.class)
                 .hasMessageContaining("cannot be read after offset");
     }
@@ -190,7 +190,7 @@ class UnreadableSegmentTest {
             for (int page = 0; page < CONFIG.segmentBytes(); page += JournalFile.PAGE_BYTES) {
                 corrupted.makeUnreadable(file, page);
             }
-            assertThatThrownBy(() -> Journal.openForRepair(CONFIG, corrupted))
+            assertThatThrownBy(() -> Journals.openForRepair(CONFIG, corrupted))
                     .isInstanceOf(FaultException.class)
                     .hasMessageContaining(file.toString());
             assertThat(corrupted.paths()).contains(file);

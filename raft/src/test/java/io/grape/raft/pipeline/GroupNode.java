@@ -1,11 +1,11 @@
 package io.grape.raft.pipeline;
 
 import com.lmax.disruptor.Sequence;
-import io.grape.codecs.FaultException;
 import io.grape.raft.core.RaftConfig;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftLimits;
 import io.grape.raft.core.RaftTiming;
+import io.grape.raft.core.TestGroups;
 import io.grape.raft.journal.FaultyFiles;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
@@ -56,15 +56,7 @@ final class GroupNode implements AutoCloseable, RequestSink {
                         .withSizes(4 << 20, 1 << 20, 256 << 10)
                         .withMinFreeAndSalt(0, 7),
                 new FaultyFiles());
-        syncAgent = new JournalSyncAgent(journal, clock::nanoTime, new JournalSyncAgent.Listener() {
-            @Override
-            public void onDurable(long position) {}
-
-            @Override
-            public void onSyncFailed(FaultException fault) {
-                throw fault;
-            }
-        });
+        syncAgent = new JournalSyncAgent(journal, clock::nanoTime, _ -> {});
         List<RaftGroup> raftGroups = new ArrayList<>();
         for (int slot = 0; slot < groupCount; slot++) {
             GroupLog log = journal.group(groupId(slot));
@@ -75,8 +67,8 @@ final class GroupNode implements AutoCloseable, RequestSink {
                     timing,
                     LIMITS,
                     nodeId * 31L + 5,
-                    identity.incarnation());
-            raftGroups.add(new RaftGroup(config, log, log.hardState(), clock.nanoTime()));
+                    TestGroups.untracked(identity.incarnation()));
+            raftGroups.add(TestGroups.newGroup(config, log, log.hardState(), clock.nanoTime()));
         }
         groups = GroupTables.of(
                 journal,

@@ -31,7 +31,7 @@ class HeartbeatCoalescerTest {
             while (cluster.nowNs() % GroupNode.TIMING.heartbeatIntervalNs() != 10 * GroupCluster.MS) {
                 cluster.run(1);
             }
-            long sent = node.consensus.counters().frames();
+            long sent = node.consensus.counters().get(PipelineCounter.FRAMES);
             int readCount = 0;
             for (int slot = 0; slot < 64; slot++) {
                 if (node.isLeader(slot)) {
@@ -40,7 +40,7 @@ class HeartbeatCoalescerTest {
                 }
             }
             node.consensus.doWork();
-            assertThat(node.consensus.counters().frames() - sent)
+            assertThat(node.consensus.counters().get(PipelineCounter.FRAMES) - sent)
                     .as("frames for %d reads", readCount)
                     .isEqualTo(2);
             cluster.run(3);
@@ -81,7 +81,8 @@ class HeartbeatCoalescerTest {
                             false,
                             (to, frame, offset, length) -> node.inbound.offerRaft(0, frame, offset, length));
             node.step();
-            assertThat(node.consensus.counters().unknownGroups()).isEqualTo(2);
+            assertThat(node.consensus.counters().get(PipelineCounter.UNKNOWN_GROUPS))
+                    .isEqualTo(2);
             assertThat(node.groups.at(0).status().leaderNodeId()).isEqualTo(1);
             assertThat(node.groups.at(1).status().leaderNodeId()).isEqualTo(1);
             assertThat(sent).as("one reply for both groups").containsExactly("1 68");
@@ -103,7 +104,8 @@ class HeartbeatCoalescerTest {
                     });
             node.step();
             assertThat(sent).containsExactly("1 68 32");
-            assertThat(node.consensus.counters().malformedFrames()).isEqualTo(1);
+            assertThat(node.consensus.counters().get(PipelineCounter.MALFORMED_FRAMES))
+                    .isEqualTo(1);
             node.step();
             assertThat(sent).as("only one reply").hasSize(1);
         }

@@ -36,7 +36,7 @@ class LeaderFailureDetectorTest {
 
     private static long fastFailovers(GroupCluster cluster) {
         return cluster.runningNodes().stream()
-                .mapToLong(node -> node.consensus.counters().fastFailovers())
+                .mapToLong(node -> node.consensus.counters().get(PipelineCounter.FAST_FAILOVERS))
                 .sum();
     }
 

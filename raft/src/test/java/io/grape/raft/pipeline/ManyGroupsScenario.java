@@ -101,7 +101,7 @@ class ManyGroupsScenario {
 
     private static long visits(GroupCluster cluster) {
         return cluster.runningNodes().stream()
-                .mapToLong(node -> node.consensus.counters().visits())
+                .mapToLong(node -> node.consensus.counters().get(PipelineCounter.VISITS))
                 .sum();
     }
 

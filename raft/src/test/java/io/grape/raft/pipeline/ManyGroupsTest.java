@@ -18,7 +18,7 @@ import io.grape.codecs.sbe.VoteReplyDecoder;
 import io.grape.codecs.sbe.VoteRequestDecoder;
 import io.grape.raft.core.HardState;
 import io.grape.raft.core.RaftConfig;
-import io.grape.raft.core.RaftGroup;
+import io.grape.raft.core.TestGroups;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,16 +54,18 @@ class ManyGroupsTest {
         GroupCluster singleNode = start(1, 64);
         singleNode.awaitLeaders(1_000);
         GroupNode node = singleNode.node(0);
-        long before = node.consensus.counters().flushes();
+        long before = node.consensus.counters().get(PipelineCounter.FLUSHES);
         for (int slot = 0; slot < 64; slot++) {
             singleNode.propose(slot, 100);
         }
         node.consensus.doWork();
-        assertThat(node.consensus.counters().flushes() - before).isEqualTo(1);
+        assertThat(node.consensus.counters().get(PipelineCounter.FLUSHES) - before)
+                .isEqualTo(1);
         assertThat(node.appliedCommands).as("before the sync").containsOnly(0);
         singleNode.run(3);
         assertThat(node.appliedCommands).as("after the sync").containsOnly(1);
-        assertThat(node.consensus.counters().flushes() - before).isEqualTo(1);
+        assertThat(node.consensus.counters().get(PipelineCounter.FLUSHES) - before)
+                .isEqualTo(1);
     }
 
     @Test
@@ -100,10 +102,10 @@ class ManyGroupsTest {
                     GroupNode.TIMING,
                     node.groups.config().limits(),
                     1,
-                    1);
+                    TestGroups.untracked(1));
             node.groups.add(
                     node.journal,
-                    new RaftGroup(config, node.journal.group(groupId), HardState.NEW, singleNode.nowNs()),
+                    TestGroups.newGroup(config, node.journal.group(groupId), HardState.NEW, singleNode.nowNs()),
                     new Sequence(0));
         }
         node.consensus.onGroupsChanged();
@@ -132,7 +134,8 @@ class ManyGroupsTest {
         node.inbound.offerProposal(101, 1, 8, message, 0, 4);
         node.inbound.offerRead(101, 1, 9, ReadConsistency.LOCAL, 0, message, 0, 4);
         singleNode.run(1);
-        assertThat(node.consensus.counters().unknownGroups()).isEqualTo(4);
+        assertThat(node.consensus.counters().get(PipelineCounter.UNKNOWN_GROUPS))
+                .isEqualTo(4);
         assertThat(node.responses)
                 .containsExactly("rejected 8 " + RequestSink.NOT_LEADER, "rejected 9 " + RequestSink.NOT_LEADER);
     }
@@ -144,14 +147,14 @@ class ManyGroupsTest {
         // The timers that the groups set as candidates still fire once.
         singleNode.run(400);
         GroupNode node = singleNode.node(0);
-        long before = node.consensus.counters().visits();
+        long before = node.consensus.counters().get(PipelineCounter.VISITS);
         singleNode.run(100);
-        assertThat(node.consensus.counters().visits() - before)
+        assertThat(node.consensus.counters().get(PipelineCounter.VISITS) - before)
                 .as("a single voter has no timers")
                 .isZero();
         singleNode.propose(700, 100);
         singleNode.run(5);
-        assertThat(node.consensus.counters().visits() - before)
+        assertThat(node.consensus.counters().get(PipelineCounter.VISITS) - before)
                 .as("one visit for the proposal and one for its sync")
                 .isEqualTo(2);
     }

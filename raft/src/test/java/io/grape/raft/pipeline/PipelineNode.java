@@ -1,13 +1,13 @@
 package io.grape.raft.pipeline;
 
 import com.lmax.disruptor.Sequence;
-import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.raft.core.NodeIncarnation;
 import io.grape.raft.core.RaftConfig;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftLimits;
 import io.grape.raft.core.RaftTiming;
+import io.grape.raft.core.TestGroups;
 import io.grape.raft.journal.FaultyFiles;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
@@ -38,7 +38,7 @@ final class PipelineNode implements AutoCloseable, RequestSink, EntryApplier {
     long appliedBytes;
 
     PipelineNode(int nodeId, List<Integer> members, Path directory, NanoClock clock, PeerSender peers) {
-        this(nodeId, members, directory, clock, peers, NodeIncarnation.ofIncarnation(1));
+        this(nodeId, members, directory, clock, peers, TestGroups.untracked(1));
     }
 
     PipelineNode(
@@ -52,18 +52,11 @@ final class PipelineNode implements AutoCloseable, RequestSink, EntryApplier {
         JournalConfig journalConfig = JournalConfig.defaults(directory, nodeId, 0)
                 .withSizes(4 << 20, 1 << 20, 256 << 10)
                 .withMinFreeAndSalt(0, 7);
-        journal =
-                members.size() == 1 ? Journal.open(journalConfig, files) : Journal.openForRepair(journalConfig, files);
+        journal = members.size() == 1
+                ? Journal.open(journalConfig, files)
+                : Journal.openForRepair(journalConfig, files, 0, _ -> {});
         GroupLog log = journal.group(GROUP);
-        syncAgent = new JournalSyncAgent(journal, clock::nanoTime, new JournalSyncAgent.Listener() {
-            @Override
-            public void onDurable(long position) {}
-
-            @Override
-            public void onSyncFailed(FaultException fault) {
-                throw fault;
-            }
-        });
+        syncAgent = new JournalSyncAgent(journal, clock::nanoTime, _ -> {});
         RaftConfig config = new RaftConfig(
                 GROUP,
                 nodeId,
@@ -72,7 +65,7 @@ final class PipelineNode implements AutoCloseable, RequestSink, EntryApplier {
                 RaftLimits.DEFAULT,
                 nodeId * 31L + 5,
                 incarnation);
-        RaftGroup group = new RaftGroup(config, log, log.hardState(), clock.nanoTime());
+        RaftGroup group = TestGroups.newGroup(config, log, log.hardState(), clock.nanoTime());
         consensus = new ConsensusAgent(
                 GroupTables.of(journal, List.of(group), List.of(applied)),
                 journal,

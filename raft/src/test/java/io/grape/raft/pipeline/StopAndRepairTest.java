@@ -2,7 +2,7 @@ package io.grape.raft.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FaultException;
+import io.grape.common.FaultException;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.raft.core.NodeIncarnation;
 import io.grape.raft.core.identity.Incarnation;
@@ -86,10 +86,10 @@ class StopAndRepairTest {
         propose(leader, "before");
         runSteps(20);
         long term = leader.status().term();
-        assertThat(leader.consensus.shutdownTransfer().isDone()).isFalse();
+        assertThat(leader.consensus.shutdownTransfer().await(0)).isFalse();
         leader.consensus.shutdownTransfer().request();
         long requestedAtNs = nowNs;
-        while (!leader.consensus.shutdownTransfer().isDone()) {
+        while (!leader.consensus.shutdownTransfer().await(0)) {
             runSteps(1);
         }
         PipelineNode successor = awaitLeader();
@@ -127,7 +127,7 @@ class StopAndRepairTest {
                 }
             }
         }
-        assertThat(leader.consensus.shutdownTransfer().isDone()).isTrue();
+        assertThat(leader.consensus.shutdownTransfer().await(0)).isTrue();
         assertThat(nodes.get(3 - stoppedId - leader.nodeId).isLeader()).isTrue();
     }
 
@@ -138,7 +138,7 @@ class StopAndRepairTest {
         PipelineNode singleNode = awaitLeader();
         singleNode.consensus.shutdownTransfer().request();
         runSteps(1);
-        assertThat(singleNode.consensus.shutdownTransfer().isDone()).isTrue();
+        assertThat(singleNode.consensus.shutdownTransfer().await(0)).isTrue();
         assertThat(singleNode.isLeader()).isTrue();
     }
 

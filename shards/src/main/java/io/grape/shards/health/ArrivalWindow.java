@@ -12,21 +12,26 @@ import io.grape.platform.HotPath;
  * <p>Not thread-safe.
  */
 final class ArrivalWindow {
-    private final FailureDetectorConfig config;
-    private final long[] intervalsNs;
+    private static final int SIZE = 100;
+
+    /** A lower bound on the standard deviation, so that slight jitter from a regular sender is tolerated. */
+    private static final long MIN_DEVIATION_NS = 50_000_000L;
+
+    /** The additional delay that is allowed for GC or scheduling pauses on the sender. */
+    private static final long ACCEPTABLE_PAUSE_NS = 300_000_000L;
+
+    private final long[] intervalsNs = new long[SIZE];
     private int count;
     private int nextIndex;
     private long lastArrivalNs;
     private double sum;
     private double sumOfSquares;
 
-    ArrivalWindow(FailureDetectorConfig config, long nowNs) {
-        this.config = config;
-        this.intervalsNs = new long[config.windowSize()];
+    ArrivalWindow(long expectedIntervalNs, long nowNs) {
         this.lastArrivalNs = nowNs;
         // Seed the window with two samples around the expected interval.
-        add(config.expectedIntervalNs() - config.minDeviationNs());
-        add(config.expectedIntervalNs() + config.minDeviationNs());
+        add(expectedIntervalNs - MIN_DEVIATION_NS);
+        add(expectedIntervalNs + MIN_DEVIATION_NS);
     }
 
     @HotPath
@@ -39,8 +44,8 @@ final class ArrivalWindow {
     double phi(long nowNs) {
         double mean = sum / count;
         double variance = Math.max(0, sumOfSquares / count - mean * mean);
-        double deviation = Math.max((double) config.minDeviationNs(), Math.sqrt(variance));
-        double zScore = ((double) (nowNs - lastArrivalNs - config.acceptablePauseNs()) - mean) / deviation;
+        double deviation = Math.max((double) MIN_DEVIATION_NS, Math.sqrt(variance));
+        double zScore = ((double) (nowNs - lastArrivalNs - ACCEPTABLE_PAUSE_NS) - mean) / deviation;
         double exponent = -zScore * (1.5976 + 0.070566 * zScore * zScore);
         if (zScore > 0) {
             double e = Math.exp(exponent);

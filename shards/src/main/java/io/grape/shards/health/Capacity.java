@@ -11,7 +11,7 @@ import java.util.Locale;
  * @param memoryLimitBytes memory available to all stores on the node
  */
 public record Capacity(long diskBytes, long diskLimitBytes, long memoryBytes, long memoryLimitBytes) {
-    /** Reported by nodes older than 0.5, and to scoped keys. */
+    /** Reported to scoped keys. */
     public static final Capacity UNKNOWN = new Capacity(0, 0, 0, 0);
 
     /**

@@ -9,28 +9,33 @@ import org.agrona.collections.Int2ObjectHashMap;
  * <p>Suspicion is a hint for routing and planning. Safety must not depend on it, since a suspected node may be alive
  * and still be a leader. Pauses of the local process are excluded from elapsed time.
  *
- * <p>Not thread-safe. The owning thread must call {@link #tick} at least once per
- * {@link FailureDetectorConfig#maxStepNs()}.
+ * <p>Not thread-safe. The owning thread must call {@link #tick} at least twice per second.
  */
 public final class FailureDetector {
-    private final FailureDetectorConfig config;
+    /** The phi at which a node is suspected: one false positive per 10^8 intervals, or about a second at 100 ms each. */
+    private static final double THRESHOLD = 8;
+
+    /** Any more time between two clock readings counts as a pause of the local process. */
+    private static final long MAX_STEP_NS = 500_000_000L;
+
+    private final long expectedIntervalNs;
     private final PauseAwareClock clock;
     private final Int2ObjectHashMap<ArrivalWindow> windows = new Int2ObjectHashMap<>();
 
     /**
      * Creates a detector that monitors no nodes.
      *
-     * @param config detector settings
+     * @param expectedIntervalNs heartbeat interval assumed before any is observed
      * @param nowNs current monotonic time
      */
-    public FailureDetector(FailureDetectorConfig config, long nowNs) {
-        this.config = config;
-        this.clock = new PauseAwareClock(nowNs, config.maxStepNs());
+    public FailureDetector(long expectedIntervalNs, long nowNs) {
+        this.expectedIntervalNs = expectedIntervalNs;
+        this.clock = new PauseAwareClock(nowNs, MAX_STEP_NS);
     }
 
     /** Starts monitoring a node as if a heartbeat had just arrived. */
     public void watch(int nodeId, long nowNs) {
-        windows.put(nodeId, new ArrivalWindow(config, clock.advance(nowNs)));
+        windows.put(nodeId, new ArrivalWindow(expectedIntervalNs, clock.advance(nowNs)));
     }
 
     /** Stops monitoring a node. */
@@ -65,6 +70,6 @@ public final class FailureDetector {
     /** Returns whether the node is suspected to be down. */
     @HotPath
     public boolean isSuspected(int nodeId, long nowNs) {
-        return phi(nodeId, nowNs) >= config.threshold();
+        return phi(nodeId, nowNs) >= THRESHOLD;
     }
 }

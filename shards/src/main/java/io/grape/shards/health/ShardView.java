@@ -4,7 +4,6 @@ import io.grape.shards.ShardTable;
 import io.grape.shards.load.ShardLoad;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,37 +15,26 @@ public interface ShardView {
     ShardTable table();
 
     /** Returns the leader of a group, or -1 if this node knows none. */
-    default int leaderOf(int groupId) {
-        return table().leaderOf(groupId);
-    }
+    int leaderOf(int groupId);
 
     /** Returns the cluster's health as this node knows it. Visits every group, so call it once per page. */
     Health health();
 
     /** Explains that this node has reached no quorum of a group for five seconds, or returns null if it has. */
-    default @Nullable String missingQuorum(int groupId) {
-        return null;
-    }
+    @Nullable
+    String missingQuorum(int groupId);
 
     /** Returns the status of a shard, given the cluster's {@link #health()}. */
-    default ShardHealth health(int shard, Health cluster) {
-        return cluster.ofShardsIn(table().groupOf(shard));
-    }
+    ShardHealth health(int shard, Health cluster);
 
     /** Returns this node's role in a group. */
-    default ReplicaRole localRole(int groupId) {
-        return ReplicaRole.NONE;
-    }
+    ReplicaRole localRole(int groupId);
 
     /** Returns whether this node has a vote in a group. */
-    default boolean isVoter(int groupId) {
-        return false;
-    }
+    boolean isVoter(int groupId);
 
     /** Returns the nodes that are receiving a new replica of a data group. */
-    default List<Integer> learnersOf(int groupId) {
-        return List.of();
-    }
+    List<Integer> learnersOf(int groupId);
 
     /** A node's role in a group. */
     enum ReplicaRole {
@@ -59,9 +47,7 @@ public interface ShardView {
     }
 
     /** Returns a summary of replica placement. */
-    default PlacementSummary placement() {
-        return PlacementSummary.NONE;
-    }
+    PlacementSummary placement();
 
     /**
      * Placement state according to the local metadata replica.
@@ -71,8 +57,6 @@ public interface ShardView {
      * @param draining number of nodes being drained
      */
     record PlacementSummary(Map<String, Integer> phases, int moving, int draining) {
-        static final PlacementSummary NONE = new PlacementSummary(Map.of(), 0, 0);
-
         /** Copies the map. */
         public PlacementSummary {
             phases = Map.copyOf(phases);
@@ -80,29 +64,20 @@ public interface ShardView {
     }
 
     /** Returns the busiest shards in descending order of CPU time, based on local measurements and peer reports. */
-    default List<ShardLoad> busiest(int limit) {
-        return List.of();
-    }
+    List<ShardLoad> busiest(int limit);
 
     /** Returns the groups' relative deviation from their target shares. */
-    default Deviation deviation() {
-        return Deviation.NONE;
-    }
+    Deviation deviation();
 
     /** Returns migration and consistency check statistics. */
-    default Totals totals() {
-        return Totals.NONE;
-    }
+    Totals totals();
 
     /** Returns the row bytes that this node has sent in migrations since it started. */
-    default long sentBytes() {
-        return 0;
-    }
+    long sentBytes();
 
     /** Returns the size of a shard's local replica, or null if it is unknown. */
-    default @Nullable Contents contents(int shard) {
-        return null;
-    }
+    @Nullable
+    Contents contents(int shard);
 
     /**
      * Relative deviations from the groups' target shares; 0.1 means 10%.
@@ -111,9 +86,7 @@ public interface ShardView {
      * @param load excess load of the busiest group
      * @param loadBound lower bound on {@code load} for any placement
      */
-    record Deviation(double count, double load, double loadBound) {
-        static final Deviation NONE = new Deviation(0, 0, 0);
-    }
+    record Deviation(double count, double load, double loadBound) {}
 
     /**
      * Statistics since the node started.
@@ -124,9 +97,7 @@ public interface ShardView {
      * @param rateLimit current migration rate limit, in bytes per second in each direction
      * @param halvings number of times the rate limit was halved
      */
-    record Totals(long seals, long sealedNs, long maxSealedNs, double rateLimit, long halvings) {
-        static final Totals NONE = new Totals(0, 0, 0, 0, 0);
-    }
+    record Totals(long seals, long sealedNs, long maxSealedNs, double rateLimit, long halvings) {}
 
     /**
      * The size of a shard at its last scan.
@@ -138,19 +109,13 @@ public interface ShardView {
     record Contents(long rows, long bytes, long index) {}
 
     /** Returns the locally known migrations, newest first. */
-    default List<Migration> migrations() {
-        return List.of();
-    }
+    List<Migration> migrations();
 
     /** Returns a shard's measured or reported load and size. The metadata leader receives reports from all nodes. */
-    default ShardLoad load(int shard) {
-        return ShardLoad.empty(shard, table().groupOf(shard));
-    }
+    ShardLoad load(int shard);
 
     /** Returns the {@link #load} of every shard, indexed by shard number. Cheaper than one call per shard. */
-    default List<ShardLoad> loads() {
-        return IntStream.range(0, table().shardCount()).mapToObj(this::load).toList();
-    }
+    List<ShardLoad> loads();
 
     /**
      * The status of a shard migration.

@@ -16,9 +16,9 @@ public final class ByteCursor {
     private final int end;
     private int position;
 
-    /** Creates a writer positioned at the start of {@code out}. */
-    public ByteCursor(ExpandableArrayBuffer out) {
-        this.out = out;
+    /** Creates an empty writer. */
+    public ByteCursor() {
+        this.out = new ExpandableArrayBuffer();
         this.in = out;
         this.end = Integer.MAX_VALUE;
     }

@@ -1,5 +1,7 @@
 package io.grape.shards.migration;
 
+import java.util.List;
+
 /**
  * The destination group's durable state for a shard, as seen by the migration coordinator.
  *
@@ -15,11 +17,6 @@ public record DestinationView(
         long lastRoundRows,
         Verification verification,
         ImportProgress progress) {
-    /** Creates the view of a destination that has no rows in place. */
-    public DestinationView(ShardOwnershipState ownership, int rounds, long lastRoundRows, Verification verification) {
-        this(ownership, rounds, lastRoundRows, verification, ImportProgress.NONE);
-    }
-
     /** Result of comparing the staged copy with the sealed source. */
     public enum Verification {
         /** The copy has not been verified yet. */
@@ -27,6 +24,9 @@ public record DestinationView(
         /** The index, row count and digest match the sealed source. */
         EQUAL,
         /** The copy differs from the source and must never be served. */
-        DIFFERENT
+        DIFFERENT;
+
+        /** The constants in the order of their codes in serialized state. */
+        public static final List<Verification> BY_CODE = List.of(PENDING, EQUAL, DIFFERENT);
     }
 }

@@ -11,16 +11,9 @@ package io.grape.shards.migration;
  */
 public record MigrationLimits(long sealBelowRows, int maxRounds, long maxSealRows, int chunkBytes, int maxHeapChanges) {
     /** Defaults suited to shards of a few thousand points. */
-    public static final MigrationLimits DEFAULT = new MigrationLimits(64, 8, 4096);
+    public static final MigrationLimits DEFAULT = new MigrationLimits(64, 8, 4096, 32 * 1024, 4096);
 
-    private static final int DEFAULT_CHUNK_BYTES = 32 * 1024;
-    private static final int DEFAULT_HEAP_CHANGES = 4096;
     private static final int MIN_ROW_COST = 512;
-
-    /** Creates limits with 32 KiB chunks and up to 4,096 changes on the heap. */
-    public MigrationLimits(long sealBelowRows, int maxRounds, long maxSealRows) {
-        this(sealBelowRows, maxRounds, maxSealRows, DEFAULT_CHUNK_BYTES, DEFAULT_HEAP_CHANGES);
-    }
 
     public MigrationLimits {
         if (sealBelowRows < 0 || maxRounds < 1 || maxSealRows < sealBelowRows || chunkBytes < 1) {

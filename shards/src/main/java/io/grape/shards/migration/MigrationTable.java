@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,19 +39,9 @@ public final class MigrationTable {
      */
     public record Entry(int shard, MigrationRecord migration, boolean isFinished) {}
 
-    /** Creates an empty table. */
-    public MigrationTable() {
-        this(MigrationGuards.ALL);
-    }
-
-    /** Creates an empty table with custom guards, for tests. */
+    /** Creates an empty table. The guards are {@link MigrationGuards#ALL}, except in tests. */
     public MigrationTable(MigrationGuards guards) {
         this.guards = guards;
-    }
-
-    /** Returns the last migration of a shard, or null if it has never moved. */
-    public @Nullable Entry get(int shard) {
-        return entries.get(shard);
     }
 
     /** Returns the latest migration of each shard that has one, in ascending shard order. */
@@ -155,8 +144,7 @@ public final class MigrationTable {
 
     /** Serializes the table deterministically. */
     public byte[] encode() {
-        ExpandableArrayBuffer out = new ExpandableArrayBuffer(8 + entries.size() * ENTRY_BYTES);
-        ByteCursor bytes = new ByteCursor(out).putInt(VERSION).putInt(entries.size());
+        ByteCursor bytes = new ByteCursor().putInt(VERSION).putInt(entries.size());
         for (Entry entry : entries.values()) {
             MigrationRecord migration = entry.migration();
             bytes.putInt(entry.shard())

@@ -4,6 +4,7 @@ import io.grape.shards.table.NodeSpec;
 import io.grape.shards.table.Topology;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -33,11 +34,7 @@ final class LoadBalancer {
                 }
             }
         }
-        this.unitsByLoad = IntStream.range(0, placement.unitCount())
-                .boxed()
-                .sorted(Comparator.<Integer>comparingDouble(unit -> loads[unit]).thenComparingInt(unit -> unit))
-                .mapToInt(Integer::intValue)
-                .toArray();
+        this.unitsByLoad = ascending(placement.unitCount(), unit -> loads[unit]);
         double total = Arrays.stream(nodeLoads).sum();
         double totalWeight =
                 topology.nodes().stream().mapToDouble(NodeSpec::weight).sum();
@@ -70,11 +67,7 @@ final class LoadBalancer {
     }
 
     private boolean swapOnce(double minGain) {
-        int[] nodesByLoad = IntStream.range(0, shares.length)
-                .boxed()
-                .sorted(Comparator.<Integer>comparingDouble(this::loadRatio).thenComparingInt(node -> node))
-                .mapToInt(Integer::intValue)
-                .toArray();
+        int[] nodesByLoad = ascending(shares.length, this::loadRatio);
         int hot = nodesByLoad[nodesByLoad.length - 1];
         int[] hotUnits = placement.unitsOf(hot);
         for (int i = 0; i < nodesByLoad.length - 1; i++) {
@@ -141,6 +134,15 @@ final class LoadBalancer {
             }
         }
         return low;
+    }
+
+    /** Returns the numbers below {@code count} in ascending order of a key. Those with equal keys keep their order. */
+    static int[] ascending(int count, IntToDoubleFunction key) {
+        return IntStream.range(0, count)
+                .boxed()
+                .sorted(Comparator.comparingDouble(key::applyAsDouble))
+                .mapToInt(Integer::intValue)
+                .toArray();
     }
 
     private double loadRatio(int node) {

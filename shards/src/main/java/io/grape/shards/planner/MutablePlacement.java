@@ -65,7 +65,7 @@ final class MutablePlacement {
     }
 
     /** Returns the slot in which a node holds a unit, or {@link #NONE}. */
-    int slotOf(int unit, int node) {
+    private int slotOf(int unit, int node) {
         for (int slot = 0; slot < replicationFactor; slot++) {
             if (node(unit, slot) == node) {
                 return slot;
@@ -92,7 +92,7 @@ final class MutablePlacement {
     }
 
     /** Puts a node into a slot; {@link #NONE} vacates it. */
-    void set(int unit, int slot, int node) {
+    private void set(int unit, int slot, int node) {
         int index = unit * replicationFactor + slot;
         if (slots[index] >= 0) {
             replicaCounts[slots[index]]--;
@@ -116,7 +116,7 @@ final class MutablePlacement {
         return true;
     }
 
-    /** Moves a unit between two nodes. */
+    /** Moves a unit between two nodes, or from {@link #NONE} into a vacant slot. */
     void move(int unit, int from, int to) {
         set(unit, slotOf(unit, from), to);
     }

@@ -10,7 +10,7 @@ import java.util.Locale;
  *
  * @param after placement after the plan has been executed
  * @param moves replica moves in priority order
- * @param transfers leadership transfers to perform after the moves
+ * @param leaderTransfers number of units whose leader changes after the moves
  * @param replicas deviation in replicas per node
  * @param leaders deviation in leaders per node
  * @param load excess of the most loaded node over its share
@@ -20,7 +20,7 @@ import java.util.Locale;
 public record Plan(
         Placement after,
         List<Move> moves,
-        List<LeaderTransfer> transfers,
+        int leaderTransfers,
         DeviationChange replicas,
         DeviationChange leaders,
         DeviationChange load,
@@ -28,7 +28,6 @@ public record Plan(
         PlannerLimits limits) {
     public Plan {
         moves = List.copyOf(moves);
-        transfers = List.copyOf(transfers);
     }
 
     /** A deviation before and after the plan; 0.1 means 10%. */
@@ -58,7 +57,7 @@ public record Plan(
             text.format("load     %s, lower bound %.2f %%%n", load, 100 * loadBound);
             int maxConcurrent = limits.maxConcurrentMoves(after.unitCount());
             text.format("moves: %d (%,d bytes), up to %d at a time", moves.size(), bytes(), maxConcurrent);
-            text.format("; leader transfers: %d%n", transfers.size());
+            text.format("; leader transfers: %d%n", leaderTransfers);
             for (MoveReason reason : MoveReason.values()) {
                 List<Move> matchingMoves =
                         moves.stream().filter(move -> move.reason() == reason).toList();

@@ -41,7 +41,7 @@ public final class Planner {
         return new Plan(
                 after,
                 moves(request, countBalanced, after),
-                transfers(before, after),
+                leaderTransfers(before, after),
                 new Plan.DeviationChange(Deviation.ofReplicas(topology, before), Deviation.ofReplicas(topology, after)),
                 new Plan.DeviationChange(Deviation.ofLeaders(topology, before), Deviation.ofLeaders(topology, after)),
                 new Plan.DeviationChange(loadBefore, loadBalancer.deviation()),
@@ -67,7 +67,7 @@ public final class Planner {
         return new Plan(
                 after,
                 moves(request, before, after),
-                transfers(before, after),
+                leaderTransfers(before, after),
                 counts,
                 counts,
                 excess(request, after, loads),
@@ -133,27 +133,21 @@ public final class Planner {
         return exceedsZoneLimit ? MoveReason.ZONE : MoveReason.COUNT;
     }
 
-    private static List<LeaderTransfer> transfers(Placement before, Placement after) {
-        List<LeaderTransfer> transfers = new ArrayList<>();
+    private static int leaderTransfers(Placement before, Placement after) {
+        int transfers = 0;
         for (int unit = 0; unit < before.unitCount(); unit++) {
             int from = before.leader(unit);
             int to = after.leader(unit);
-            if (from != to && from != Placement.VACANT && to != Placement.VACANT) {
-                transfers.add(new LeaderTransfer(unit, from, to));
-            }
+            transfers += from != to && from != Placement.VACANT && to != Placement.VACANT ? 1 : 0;
         }
         return transfers;
     }
 
     /** Returns the nodes that hold a unit in the first placement and not in the second. */
     private static List<Integer> difference(Placement first, Placement second, int unit) {
-        List<Integer> nodes = new ArrayList<>();
-        for (int slot = 0; slot < first.replicationFactor(); slot++) {
-            int node = first.node(unit, slot);
-            if (node != Placement.VACANT && !second.hasReplica(unit, node)) {
-                nodes.add(node);
-            }
-        }
-        return nodes;
+        return first.nodesOf(unit)
+                .filter(node -> !second.hasReplica(unit, node))
+                .boxed()
+                .toList();
     }
 }

@@ -1,8 +1,11 @@
 package io.grape.shards.planner;
 
+import io.grape.shards.table.NodeSpec;
 import io.grape.shards.table.Topology;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Brings each node's replica count to its quota with as few moves as possible.
@@ -15,12 +18,14 @@ import java.util.Arrays;
 final class ReplicaCountBalancer {
     private final Topology topology;
     private final MutablePlacement placement;
+    private final int[] nodeIds;
     private final int[] quotas;
     private final int[][] preferences;
 
     ReplicaCountBalancer(Topology topology, MutablePlacement placement) {
         this.topology = topology;
         this.placement = placement;
+        this.nodeIds = topology.nodes().stream().mapToInt(NodeSpec::nodeId).toArray();
         this.quotas = topology.quotas(placement.unitCount(), placement.replicationFactor(), placement.replicaCounts());
         this.preferences = new int[placement.unitCount()][];
     }
@@ -62,49 +67,35 @@ final class ReplicaCountBalancer {
 
     /** Fills one vacant slot with the first eligible node in ring order that is below its quota. */
     private boolean fillFromRing(int unit) {
-        for (int nodeId : topology.ring().preferenceList(unit, topology.size())) {
-            int node = topology.indexOf(nodeId);
-            if (placement.replicaCount(node) < quotas[node] && placement.canPlace(unit, MutablePlacement.NONE, node)) {
-                placement.set(unit, placement.slotOf(unit, MutablePlacement.NONE), node);
-                return true;
-            }
+        int[] ringOrder = topology.ring().preferenceList(unit, topology.size());
+        int node = firstBelowQuota(ringOrder, unit, MutablePlacement.NONE);
+        if (node != MutablePlacement.NONE) {
+            placement.move(unit, MutablePlacement.NONE, node);
         }
-        return false;
+        return node != MutablePlacement.NONE;
     }
 
     /**
      * Fills one vacant slot with a node already at its quota, after freeing capacity there along an augmenting path.
      */
     private void fillByAugmenting(int unit) {
-        int[] candidates = new int[topology.size()];
-        int count = 0;
-        for (int node = 0; node < candidates.length; node++) {
-            if (placement.canPlace(unit, MutablePlacement.NONE, node)) {
-                candidates[count++] = node;
-            }
-        }
-        if (count == 0) {
+        IntPredicate isEligible = node -> placement.canPlace(unit, MutablePlacement.NONE, node);
+        int[] candidates =
+                IntStream.range(0, topology.size()).filter(isEligible).toArray();
+        if (candidates.length == 0) {
             throw new IllegalStateException("no eligible node for a replica of unit " + unit);
         }
-        int source = augment(Arrays.copyOf(candidates, count));
-        boolean fits = source != MutablePlacement.NONE && placement.canPlace(unit, MutablePlacement.NONE, source);
-        // If that failed, exceed a quota rather than leave the unit under-replicated.
-        placement.set(
-                unit,
-                placement.slotOf(unit, MutablePlacement.NONE),
-                fits ? source : leastLoaded(unit, candidates, count));
+        int node = augment(candidates);
+        if (node == MutablePlacement.NONE || !isEligible.test(node)) {
+            // Exceed a quota rather than leave the unit under-replicated.
+            node = leastLoaded(Arrays.stream(candidates).filter(isEligible));
+        }
+        placement.move(unit, MutablePlacement.NONE, node);
     }
 
-    private int leastLoaded(int unit, int[] candidates, int count) {
-        int best = MutablePlacement.NONE;
-        for (int i = 0; i < count; i++) {
-            boolean lower = best == MutablePlacement.NONE
-                    || placement.replicaCount(candidates[i]) < placement.replicaCount(best);
-            if (lower && placement.canPlace(unit, MutablePlacement.NONE, candidates[i])) {
-                best = candidates[i];
-            }
-        }
-        return best;
+    private int leastLoaded(IntStream nodes) {
+        return nodes.reduce((best, node) -> placement.replicaCount(node) < placement.replicaCount(best) ? node : best)
+                .orElse(MutablePlacement.NONE);
     }
 
     /** Moves a node's surplus replicas directly to nodes below their quotas. */
@@ -116,7 +107,7 @@ final class ReplicaCountBalancer {
             if (placement.replicaCount(from) == quotas[from]) {
                 return;
             }
-            int to = preferredOnly ? findPreferredTarget(unit, from) : findAnyTarget(unit, from);
+            int to = preferredOnly ? findPreferredTarget(unit, from) : firstBelowQuota(nodeIds, unit, from);
             if (to != MutablePlacement.NONE) {
                 placement.move(unit, from, to);
             }
@@ -130,17 +121,13 @@ final class ReplicaCountBalancer {
                 return MutablePlacement.NONE;
             }
         }
-        for (int nodeId : preferred) {
-            int node = topology.indexOf(nodeId);
-            if (placement.replicaCount(node) < quotas[node] && placement.canPlace(unit, from, node)) {
-                return node;
-            }
-        }
-        return MutablePlacement.NONE;
+        return firstBelowQuota(preferred, unit, from);
     }
 
-    private int findAnyTarget(int unit, int from) {
-        for (int node = 0; node < quotas.length; node++) {
+    /** Returns the index of the first of some nodes that is below its quota and can take over a replica. */
+    private int firstBelowQuota(int[] candidateIds, int unit, int from) {
+        for (int nodeId : candidateIds) {
+            int node = topology.indexOf(nodeId);
             if (placement.replicaCount(node) < quotas[node] && placement.canPlace(unit, from, node)) {
                 return node;
             }

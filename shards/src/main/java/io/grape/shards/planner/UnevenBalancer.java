@@ -71,11 +71,7 @@ final class UnevenBalancer {
         }
 
         int[] groupsAscending() {
-            return IntStream.range(0, totals.length)
-                    .boxed()
-                    .sorted(Comparator.comparingDouble(group -> totals[group]))
-                    .mapToInt(Integer::intValue)
-                    .toArray();
+            return LoadBalancer.ascending(totals.length, group -> totals[group]);
         }
     }
 

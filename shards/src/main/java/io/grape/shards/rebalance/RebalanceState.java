@@ -5,7 +5,6 @@ import io.grape.shards.planner.MoveReason;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 
 /**
  * The metadata group's replicated rebalancing state. Only committed commands modify it, and a command whose
@@ -76,9 +75,7 @@ public final class RebalanceState {
     /** Serializes the state deterministically. */
     public byte[] encode() {
         RebalanceRun current = run;
-        ExpandableArrayBuffer out =
-                new ExpandableArrayBuffer(24 + current.moves().size() * MOVE_BYTES);
-        ByteCursor bytes = new ByteCursor(out)
+        ByteCursor bytes = new ByteCursor()
                 .putInt(VERSION)
                 .putLong(current.runId())
                 .putInt(current.isRunning() ? 1 : 0)

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,10 +48,8 @@ public record ShardRebalancePlan(Plan plan, List<RebalanceMove> moves, Plan.@Nul
             List<MigrationTable.Entry> migrations,
             UnitStats stats,
             PlannerLimits limits) {
-        int[] owners = new int[table.shardCount()];
-        for (int shard = 0; shard < owners.length; shard++) {
-            owners[shard] = table.groupOf(shard);
-        }
+        int[] owners =
+                IntStream.range(0, table.shardCount()).map(table::groupOf).toArray();
         Map<Integer, Long> nextMigrationIds = new HashMap<>();
         Map<Integer, Boolean> isMigrating = new HashMap<>();
         for (MigrationTable.Entry entry : migrations) {

@@ -1,5 +1,7 @@
 package io.grape.shards.replicas;
 
+import java.util.Arrays;
+
 /** Lifecycle phase of a data group. */
 public enum GroupPhase {
     /** The group is adding its initial members and is not yet in the shard table. */
@@ -35,13 +37,9 @@ public enum GroupPhase {
      * @throws IllegalArgumentException if the code is unknown
      */
     public static GroupPhase of(int code) {
-        return switch (code) {
-            case 0 -> FORMING;
-            case 1 -> SERVING;
-            case 2 -> RETIRING;
-            case 3 -> PARKED;
-            case 4 -> LOST;
-            default -> throw new IllegalArgumentException("unknown group phase code " + code);
-        };
+        return Arrays.stream(values())
+                .filter(phase -> phase.code == code)
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException("unknown group phase code " + code));
     }
 }

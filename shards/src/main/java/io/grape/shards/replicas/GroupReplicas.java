@@ -3,7 +3,7 @@ package io.grape.shards.replicas;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.function.Consumer;
 
 /**
  * The desired and last reported membership of a data group, as stored by the metadata group.
@@ -47,35 +47,11 @@ public record GroupReplicas(
         nonVoters = nonVoters.stream().sorted().toList();
     }
 
-    /** Creates an entry without non-voters. */
-    public GroupReplicas(
-            int groupId,
-            int homeNodeId,
-            GroupPhase phase,
-            boolean isPinned,
-            List<Integer> desiredVoters,
-            long configurationIndex,
-            List<Integer> voters,
-            List<Integer> learners,
-            List<Integer> formerTargets) {
-        this(
-                groupId,
-                homeNodeId,
-                phase,
-                isPinned,
-                desiredVoters,
-                configurationIndex,
-                voters,
-                learners,
-                formerTargets,
-                List.of(),
-                List.of());
-    }
-
     /** Creates an entry with no reported membership. */
     static GroupReplicas unreported(int groupId, int homeNodeId, GroupPhase phase, List<Integer> desiredVoters) {
+        List<Integer> none = List.of();
         return new GroupReplicas(
-                groupId, homeNodeId, phase, false, desiredVoters, NEVER_REPORTED, List.of(), List.of(), List.of());
+                groupId, homeNodeId, phase, false, desiredVoters, NEVER_REPORTED, none, none, none, none, none);
     }
 
     /** Returns whether a leader has reported the group's membership. */
@@ -109,18 +85,10 @@ public record GroupReplicas(
     }
 
     GroupReplicas withHome(int nodeId, GroupPhase next) {
-        return new GroupReplicas(
-                groupId,
-                nodeId,
-                next,
-                isPinned,
-                desiredVoters,
-                configurationIndex,
-                voters,
-                learners,
-                formerTargets,
-                desiredNonVoters,
-                nonVoters);
+        return with(copy -> {
+            copy.homeNodeId = nodeId;
+            copy.phase = next;
+        });
     }
 
     GroupReplicas withDesiredVoters(List<Integer> nodes, boolean pinned) {
@@ -139,57 +107,66 @@ public record GroupReplicas(
         superseded.addAll(desiredNonVoters);
         nextVoters.forEach(superseded::remove);
         nextNonVoters.forEach(superseded::remove);
-        return new GroupReplicas(
-                groupId,
-                homeNodeId,
-                phase,
-                pinned,
-                nextVoters,
-                configurationIndex,
-                voters,
-                learners,
-                List.copyOf(superseded),
-                nextNonVoters,
-                nonVoters);
+        return with(copy -> {
+            copy.isPinned = pinned;
+            copy.desiredVoters = nextVoters;
+            copy.desiredNonVoters = nextNonVoters;
+            copy.formerTargets = List.copyOf(superseded);
+        });
     }
 
     GroupReplicas withNonVoters(List<Integer> desired, List<Integer> reported) {
-        return new GroupReplicas(
-                groupId,
-                homeNodeId,
-                phase,
-                isPinned,
-                desiredVoters,
-                configurationIndex,
-                voters,
-                learners,
-                formerTargets,
-                desired,
-                reported);
+        return with(copy -> {
+            copy.desiredNonVoters = desired;
+            copy.nonVoters = reported;
+        });
     }
 
     GroupReplicas withReportedMembers(
             long index, List<Integer> newVoters, List<Integer> newLearners, List<Integer> newNonVoters) {
-        Function<List<Integer>, GroupReplicas> withFormerTargets = former -> new GroupReplicas(
-                groupId,
-                homeNodeId,
-                phase,
-                isPinned,
-                desiredVoters,
-                index,
-                newVoters,
-                newLearners,
-                former,
-                desiredNonVoters,
-                newNonVoters);
-        GroupReplicas released = withFormerTargets.apply(List.of());
-        return released.isConverged() ? released : withFormerTargets.apply(formerTargets);
+        GroupReplicas reported = with(copy -> {
+            copy.configurationIndex = index;
+            copy.voters = newVoters;
+            copy.learners = newLearners;
+            copy.nonVoters = newNonVoters;
+        });
+        return reported.isConverged() ? reported.with(copy -> copy.formerTargets = List.of()) : reported;
     }
 
     /** Returns a copy in the {@code LOST} phase, with no actual or desired members. */
     GroupReplicas asLost() {
-        long index = Math.max(configurationIndex, 0);
+        return unreported(groupId, homeNodeId, GroupPhase.LOST, List.of())
+                .with(copy -> copy.configurationIndex = Math.max(configurationIndex, 0));
+    }
+
+    private GroupReplicas with(Consumer<Draft> change) {
+        Draft copy = new Draft();
+        change.accept(copy);
         return new GroupReplicas(
-                groupId, homeNodeId, GroupPhase.LOST, false, List.of(), index, List.of(), List.of(), List.of());
+                groupId,
+                copy.homeNodeId,
+                copy.phase,
+                copy.isPinned,
+                copy.desiredVoters,
+                copy.configurationIndex,
+                copy.voters,
+                copy.learners,
+                copy.formerTargets,
+                copy.desiredNonVoters,
+                copy.nonVoters);
+    }
+
+    /** A mutable copy of the components that can be replaced. */
+    private final class Draft {
+        int homeNodeId = homeNodeId();
+        GroupPhase phase = phase();
+        boolean isPinned = isPinned();
+        List<Integer> desiredVoters = desiredVoters();
+        long configurationIndex = configurationIndex();
+        List<Integer> voters = voters();
+        List<Integer> learners = learners();
+        List<Integer> formerTargets = formerTargets();
+        List<Integer> desiredNonVoters = desiredNonVoters();
+        List<Integer> nonVoters = nonVoters();
     }
 }

@@ -4,7 +4,10 @@ import java.util.Arrays;
 
 /** How a cluster divides its data among its nodes. */
 public enum Layout {
-    /** The settings decide when data groups are added. This is the layout of clusters created before 0.5. */
+    /**
+     * The layout until another is committed. A cluster with one data group keeps it until its nodes outnumber its replicas, and
+     * any other has one group per node.
+     */
     AUTOMATIC(0),
 
     /**
@@ -14,7 +17,10 @@ public enum Layout {
     FULL_COPIES(1),
 
     /** Every node is the home of a data group, and each group has as many replicas as the replication factor. */
-    PARTITIONED(2);
+    PARTITIONED(2),
+
+    /** The data groups of the bootstrap are kept, however many nodes join or leave. Needs feature version 6. */
+    FIXED(3);
 
     private final int code;
 
@@ -27,7 +33,7 @@ public enum Layout {
         return code;
     }
 
-    /** Returns the layout for a code, or {@link #AUTOMATIC} for the null value that an older node implies. */
+    /** Returns the layout for a code, or {@link #AUTOMATIC} for an unknown one. */
     public static Layout of(int code) {
         return Arrays.stream(values())
                 .filter(layout -> layout.code == code)

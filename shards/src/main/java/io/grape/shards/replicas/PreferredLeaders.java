@@ -5,7 +5,6 @@ import io.grape.shards.table.NodeSpec;
 import io.grape.shards.table.Placement;
 import io.grape.shards.table.Topology;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,7 +40,7 @@ public final class PreferredLeaders {
         if (candidates.isEmpty()) {
             return leaders;
         }
-        Placement balanced = balanceLeaders(candidates);
+        Placement balanced = balanceLeaders(List.copyOf(candidates.values()));
         int unit = 0;
         for (int groupId : candidates.keySet()) {
             leaders.put(groupId, balanced.leader(unit++));
@@ -49,23 +48,13 @@ public final class PreferredLeaders {
         return leaders;
     }
 
-    private static Placement balanceLeaders(Map<Integer, List<Integer>> candidates) {
-        int maxCandidates =
-                candidates.values().stream().mapToInt(List::size).max().orElse(1);
-        int[] slots = new int[candidates.size() * maxCandidates];
-        Arrays.fill(slots, Placement.VACANT);
-        int unit = 0;
-        for (List<Integer> nodes : candidates.values()) {
-            for (int slot = 0; slot < nodes.size(); slot++) {
-                slots[unit * maxCandidates + slot] = nodes.get(slot);
-            }
-            unit++;
-        }
-        List<NodeSpec> nodes = candidates.values().stream()
+    private static Placement balanceLeaders(List<List<Integer>> candidates) {
+        int maxCandidates = candidates.stream().mapToInt(List::size).max().orElse(1);
+        List<NodeSpec> nodes = candidates.stream()
                 .flatMap(List::stream)
                 .distinct()
                 .map(NodeSpec::of)
                 .toList();
-        return LeaderBalancer.balance(Topology.of(nodes), new Placement(maxCandidates, slots));
+        return LeaderBalancer.balance(Topology.of(nodes), Placement.of(maxCandidates, candidates));
     }
 }

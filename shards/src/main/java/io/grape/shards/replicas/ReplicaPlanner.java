@@ -11,7 +11,6 @@ import io.grape.shards.table.Placement;
 import io.grape.shards.table.Topology;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
@@ -253,16 +251,17 @@ public record ReplicaPlanner(
         List<Integer> candidates = eligibleNodes();
         candidates.remove(Integer.valueOf(home));
         candidates.removeAll(unreachable);
-        List<Integer> selected = new ArrayList<>(List.of(home));
-        fill(selected, candidates, targetReplicaCount(candidates.size() + 1), List.of());
-        return selected.stream().sorted().toList();
+        return fill(new ArrayList<>(List.of(home)), candidates, targetReplicaCount(candidates.size() + 1), List.of());
     }
 
     /**
-     * Adds candidates up to the given count, ranked by explicit preference, zone diversity, then replicas per unit of
-     * weight.
+     * Adds reachable eligible nodes up to the given count, ranked by explicit preference, zone diversity, then replicas
+     * per unit of weight. Returns all selected nodes in ascending order.
      */
-    private void fill(List<Integer> selected, List<Integer> candidates, int count, List<Integer> preferred) {
+    private List<Integer> fill(List<Integer> selected, List<Integer> eligible, int count, List<Integer> preferred) {
+        List<Integer> candidates = new ArrayList<>(eligible);
+        candidates.removeAll(unreachable);
+        candidates.removeAll(selected);
         while (selected.size() < count && !candidates.isEmpty()) {
             Integer best = Collections.min(
                     candidates,
@@ -273,6 +272,7 @@ public record ReplicaPlanner(
             candidates.removeIf(best::equals);
             selected.add(best);
         }
+        return selected.stream().sorted().toList();
     }
 
     /**
@@ -282,11 +282,7 @@ public record ReplicaPlanner(
     private List<Integer> replaceUnreachable(GroupReplicas group, List<Integer> planned, List<Integer> eligible) {
         List<Integer> selected = new ArrayList<>(planned);
         selected.removeIf(node -> isUnreachableNonVoter(group, node));
-        List<Integer> candidates = new ArrayList<>(eligible);
-        candidates.removeAll(unreachable);
-        candidates.removeAll(selected);
-        fill(selected, candidates, planned.size(), group.desiredVoters());
-        return selected.stream().sorted().toList();
+        return fill(selected, eligible, planned.size(), group.desiredVoters());
     }
 
     private NodeSpec spec(int nodeId) {
@@ -359,11 +355,7 @@ public record ReplicaPlanner(
     private List<Integer> parkedGroupTargets(GroupReplicas group, List<Integer> eligible) {
         List<Integer> selected = new ArrayList<>(group.voters());
         selected.retainAll(eligible);
-        List<Integer> candidates = new ArrayList<>(eligible);
-        candidates.removeAll(unreachable);
-        candidates.removeAll(selected);
-        fill(selected, candidates, group.voters().size(), group.desiredVoters());
-        return selected.stream().sorted().toList();
+        return fill(selected, eligible, group.voters().size(), group.desiredVoters());
     }
 
     private List<Integer> fullReplicationTargets(GroupReplicas group, List<Integer> eligible) {
@@ -386,20 +378,14 @@ public record ReplicaPlanner(
      * targets for draining nodes.
      */
     private Placement placement(List<GroupReplicas> activeGroups, List<Integer> eligible, int replicationFactor) {
-        int[] slots = new int[activeGroups.size() * replicationFactor];
-        Arrays.fill(slots, Placement.VACANT);
-        for (int unit = 0; unit < activeGroups.size(); unit++) {
-            int slot = 0;
-            for (int node : retainedNodes(activeGroups.get(unit), eligible)) {
-                if (slot < replicationFactor) {
-                    slots[unit * replicationFactor + slot++] = node;
-                }
-            }
-        }
-        return new Placement(replicationFactor, slots);
+        return Placement.of(
+                replicationFactor,
+                activeGroups.stream()
+                        .map(group -> retainedNodes(group, eligible))
+                        .toList());
     }
 
-    private Collection<Integer> retainedNodes(GroupReplicas group, List<Integer> eligible) {
+    private List<Integer> retainedNodes(GroupReplicas group, List<Integer> eligible) {
         Set<Integer> retained = new LinkedHashSet<>();
         if (group.desiredVoters().contains(group.homeNodeId()) && eligible.contains(group.homeNodeId())) {
             retained.add(group.homeNodeId());
@@ -410,16 +396,10 @@ public record ReplicaPlanner(
                 retained.add(drain.targetNodeId());
             }
         }
-        return retained;
+        return List.copyOf(retained);
     }
 
     private static List<Integer> nodesOf(Placement placement, int unit) {
-        Set<Integer> nodes = new TreeSet<>();
-        for (int slot = 0; slot < placement.replicationFactor(); slot++) {
-            if (placement.node(unit, slot) != Placement.VACANT) {
-                nodes.add(placement.node(unit, slot));
-            }
-        }
-        return List.copyOf(nodes);
+        return placement.nodesOf(unit).sorted().distinct().boxed().toList();
     }
 }

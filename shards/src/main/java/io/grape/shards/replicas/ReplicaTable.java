@@ -1,5 +1,7 @@
 package io.grape.shards.replicas;
 
+import static io.grape.shards.legacy.OldReplicaTables.VERSION_WITHOUT_LAYOUT;
+
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.migration.ByteCursor;
@@ -11,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,6 @@ public final class ReplicaTable {
     public static final int MAX_VOTERS = 9;
 
     private static final int VERSION = 3;
-    private static final int VERSION_WITHOUT_LAYOUT = 2;
     private static final int METADATA_GROUP_ID = 0;
 
     private final TreeMap<Integer, GroupReplicas> groups = new TreeMap<>();
@@ -276,16 +276,11 @@ public final class ReplicaTable {
                 continue;
             }
             boolean keepsTarget = voters.containsAll(group.desiredVoters());
-            put(activateIfConverged(new GroupReplicas(
-                    group.groupId(),
-                    voters.contains(group.homeNodeId()) ? group.homeNodeId() : voters.getFirst(),
-                    group.phase(),
-                    keepsTarget && group.isPinned(),
-                    keepsTarget ? group.desiredVoters() : voters,
-                    index,
-                    voters,
-                    List.of(),
-                    List.of())));
+            int home = voters.contains(group.homeNodeId()) ? group.homeNodeId() : voters.getFirst();
+            List<Integer> desired = keepsTarget ? group.desiredVoters() : voters;
+            put(activateIfConverged(GroupReplicas.unreported(group.groupId(), home, group.phase(), desired)
+                    .withDesiredVoters(desired, keepsTarget && group.isPinned())
+                    .withReportedMembers(index, voters, List.of(), List.of())));
         }
     }
 
@@ -301,7 +296,7 @@ public final class ReplicaTable {
 
     /** Serializes the table deterministically. */
     public byte[] encode() {
-        ByteCursor out = new ByteCursor(new ExpandableArrayBuffer());
+        ByteCursor out = new ByteCursor();
         boolean hasLayout = layout != Layout.AUTOMATIC
                 || groups.values().stream()
                         .anyMatch(group -> !group.desiredNonVoters().isEmpty()
@@ -361,7 +356,17 @@ public final class ReplicaTable {
             boolean pinned = in.getInt() == 1;
             long index = in.getLong();
             decodedGroups.add(new GroupReplicas(
-                    groupId, home, phase, pinned, readNodes(in), index, readNodes(in), readNodes(in), readNodes(in)));
+                    groupId,
+                    home,
+                    phase,
+                    pinned,
+                    readNodes(in),
+                    index,
+                    readNodes(in),
+                    readNodes(in),
+                    readNodes(in),
+                    List.of(),
+                    List.of()));
         }
         List<Drain> decodedDrains = new ArrayList<>();
         int drainCount = readCount(in);

@@ -2,6 +2,7 @@ package io.grape.shards.ring;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.shards.ShardHash;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -26,6 +27,9 @@ public final class ConsistentHashRing {
     /** Maximum node weight, which bounds the ring's memory use. */
     public static final double MAX_WEIGHT = 100;
 
+    /** ASCII "GRAPERNG", read as a little-endian number. It makes tokens independent of the point-to-shard hash. */
+    static final long SEED = 0x474E524550415247L;
+
     /** Hash prefix that separates shard tokens from node tokens. */
     private static final long SHARD_DOMAIN = -1;
 
@@ -49,23 +53,13 @@ public final class ConsistentHashRing {
         for (Map.Entry<Integer, Double> node : weights.entrySet()) {
             int count = virtualNodeCount(node.getKey(), node.getValue());
             for (int i = 0; i < count; i++) {
-                // Flip the sign bit so that signed comparison gives unsigned order.
-                sorted.add(new VirtualNode(RingHash.hash(node.getKey(), i) ^ Long.MIN_VALUE, node.getKey()));
+                sorted.add(new VirtualNode(token(node.getKey(), i), node.getKey()));
             }
         }
         sorted.sort(Comparator.comparingLong(VirtualNode::token).thenComparingInt(VirtualNode::nodeId));
-        long[] tokens = new long[sorted.size()];
-        int[] owners = new int[sorted.size()];
-        for (int i = 0; i < tokens.length; i++) {
-            tokens[i] = sorted.get(i).token();
-            owners[i] = sorted.get(i).nodeId();
-        }
+        long[] tokens = sorted.stream().mapToLong(VirtualNode::token).toArray();
+        int[] owners = sorted.stream().mapToInt(VirtualNode::nodeId).toArray();
         return new ConsistentHashRing(tokens, owners, weights.size());
-    }
-
-    /** Returns the number of nodes. */
-    public int nodeCount() {
-        return nodeCount;
     }
 
     /**
@@ -92,10 +86,15 @@ public final class ConsistentHashRing {
     }
 
     private int firstTokenIndex(int shard) {
-        long token = RingHash.hash(SHARD_DOMAIN, shard) ^ Long.MIN_VALUE;
-        int found = Arrays.binarySearch(tokens, token);
+        int found = Arrays.binarySearch(tokens, token(SHARD_DOMAIN, shard));
         int index = found >= 0 ? found : -found - 1;
         return index == tokens.length ? 0 : index;
+    }
+
+    /** Must never change, because nodes running different builds must compute the same ring. */
+    private static long token(long owner, long index) {
+        // Flip the sign bit so that signed comparison gives unsigned order.
+        return ShardHash.hashWords(SEED, owner, index) ^ Long.MIN_VALUE;
     }
 
     /**

@@ -38,15 +38,28 @@ public final class InitialShardTable {
         for (int group = 0; group <= groupCount; group++) {
             groups.add(new ShardGroup(group, ShardGroup.NO_LEADER, members));
         }
-        Topology dataGroups = Topology.of(
-                IntStream.rangeClosed(1, groupCount).mapToObj(NodeSpec::of).toList());
-        Placement placement = RingPlacement.place(dataGroups, shardCount, 1);
-        short[] owners = new short[shardCount];
         long[] epochs = new long[shardCount];
-        for (int shard = 0; shard < shardCount; shard++) {
-            owners[shard] = (short) placement.leader(shard);
-        }
         Arrays.fill(epochs, ShardTable.FIRST_EPOCH);
-        return new ShardTable(ShardTable.FIRST_EPOCH, owners, epochs, groups);
+        return new ShardTable(ShardTable.FIRST_EPOCH, owners(shardCount, groupCount), epochs, groups);
+    }
+
+    /**
+     * Gives each shard to the first group in its ring order that has quota left. The ring limits the differences between
+     * group counts but is uneven on its own; the quotas provide the balance.
+     */
+    private static short[] owners(int shardCount, int groupCount) {
+        Topology groups = Topology.of(
+                IntStream.rangeClosed(1, groupCount).mapToObj(NodeSpec::of).toList());
+        int[] quotas = groups.quotas(shardCount, 1, new int[groupCount]);
+        short[] owners = new short[shardCount];
+        for (int shard = 0; shard < shardCount; shard++) {
+            int owner = Arrays.stream(groups.ring().preferenceList(shard, groupCount))
+                    .filter(group -> quotas[groups.indexOf(group)] > 0)
+                    .findFirst()
+                    .orElseThrow();
+            quotas[groups.indexOf(owner)]--;
+            owners[shard] = (short) owner;
+        }
+        return owners;
     }
 }

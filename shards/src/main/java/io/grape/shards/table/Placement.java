@@ -1,6 +1,8 @@
 package io.grape.shards.table;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * An immutable assignment of replicas and leaders to nodes. Each unit (shard or group) has one slot per replica:
@@ -34,6 +36,17 @@ public final class Placement {
         this.slots = slots.clone();
     }
 
+    /** Creates a placement from the nodes of each unit, leader first. Those beyond the replication factor are left out. */
+    public static Placement of(int replicationFactor, List<List<Integer>> nodesByUnit) {
+        int[] slots = new int[nodesByUnit.size() * replicationFactor];
+        for (int index = 0; index < slots.length; index++) {
+            List<Integer> nodes = nodesByUnit.get(index / replicationFactor);
+            int slot = index % replicationFactor;
+            slots[index] = slot < nodes.size() ? nodes.get(slot) : VACANT;
+        }
+        return new Placement(replicationFactor, slots);
+    }
+
     /** Returns the number of units. */
     public int unitCount() {
         return slots.length / replicationFactor;
@@ -52,6 +65,13 @@ public final class Placement {
     /** Returns the leader of a unit, or {@link #VACANT}. */
     public int leader(int unit) {
         return node(unit, 0);
+    }
+
+    /** Returns the nodes that have a replica of a unit, in the order of their slots. */
+    public IntStream nodesOf(int unit) {
+        return IntStream.range(0, replicationFactor)
+                .map(slot -> node(unit, slot))
+                .filter(node -> node != VACANT);
     }
 
     /** Returns whether a node has a replica of a unit. */

@@ -1,5 +1,5 @@
 /**
- * Placement primitives: topology, quotas, initial placement and leader balancing.
+ * Placement primitives: topology, quotas, the initial shard table and leader balancing.
  *
  * <p>The same code assigns shards to groups (one owner each) and groups to nodes (several replicas each), so the item
  * being placed is called a <em>unit</em>. The API consists of pure functions and immutable values, and is not used on

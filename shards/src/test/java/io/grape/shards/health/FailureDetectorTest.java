@@ -1,18 +1,15 @@
 package io.grape.shards.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.GrapeException;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class FailureDetectorTest {
     private static final long MS = 1_000_000;
     private static final int NODE = 4;
-    private static final FailureDetectorConfig CONFIG = FailureDetectorConfig.DEFAULT;
 
-    private final FailureDetector detector = new FailureDetector(CONFIG, 0);
+    private final FailureDetector detector = new FailureDetector(100 * MS, 0);
     private long nowNs;
 
     @Test
@@ -90,13 +87,6 @@ class FailureDetectorTest {
         detector.watch(9, 10_000 * MS);
         detector.unwatch(9);
         assertThat(detector.isSuspected(9, 90_000 * MS)).isFalse();
-    }
-
-    @Test
-    void rejectsInvalidConfiguration() {
-        assertThatThrownBy(() -> new FailureDetectorConfig(0, 10, 1, 1, 0, 1)).isInstanceOf(GrapeException.class);
-        assertThatThrownBy(() -> new FailureDetectorConfig(8, 1, 1, 1, 0, 1)).isInstanceOf(GrapeException.class);
-        assertThatThrownBy(() -> new FailureDetectorConfig(8, 10, 0, 1, 0, 1)).isInstanceOf(GrapeException.class);
     }
 
     @Test

@@ -40,7 +40,7 @@ class PlannerProperty {
         Plan first = Planner.plan(PlanRequest.of(topology, initial));
         Plan second = Planner.plan(PlanRequest.of(topology, first.after()));
         assertThat(second.moves()).isEmpty();
-        assertThat(second.transfers()).isEmpty();
+        assertThat(second.leaderTransfers()).isZero();
     }
 
     @SeededTest(cases = 60)

@@ -6,6 +6,7 @@ import io.grape.platform.testing.Range;
 import io.grape.platform.testing.SeededTest;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
+import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.planner.MoveReason;
 import io.grape.shards.planner.PlannerLimits;
@@ -45,7 +46,7 @@ class RebalanceRunProperty {
         for (int group = 1; group <= groups; group++) {
             ids.add(group);
         }
-        MigrationTable migrations = new MigrationTable();
+        MigrationTable migrations = new MigrationTable(MigrationGuards.ALL);
         ShardRebalancePlan plan =
                 ShardRebalancePlan.of(table, ids, migrations.all(), UnitStats.unknown(SHARDS), PlannerLimits.DEFAULT);
         assertThat(plan.plan().replicas().after())
@@ -152,7 +153,7 @@ class RebalanceRunProperty {
                 List.of(
                         new RebalanceMove(0, 1, 2, MoveReason.COUNT, 7, 1),
                         new RebalanceMove(1, 1, 2, MoveReason.COUNT, 7, 1)));
-        MigrationTable migrations = new MigrationTable();
+        MigrationTable migrations = new MigrationTable(MigrationGuards.ALL);
         migrations.start(table, 0, 1, 2, 1);
         RebalanceProgress.ConcurrencyLimits limits = new RebalanceProgress.ConcurrencyLimits(5, 100);
         assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(1), migrations.all(), limits, true)
@@ -173,7 +174,7 @@ class RebalanceRunProperty {
                 new RebalanceMove(3, 1, 2, MoveReason.COUNT, 50, 1));
         state.start(1, moves);
         RebalanceProgress.ConcurrencyLimits limits = new RebalanceProgress.ConcurrencyLimits(64, 100);
-        MigrationTable migrations = new MigrationTable();
+        MigrationTable migrations = new MigrationTable(MigrationGuards.ALL);
         assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(1, 2), migrations.all(), limits, true)
                         .nextMoves())
                 .as("an oversized shard migrates alone")

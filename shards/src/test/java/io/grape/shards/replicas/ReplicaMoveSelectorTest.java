@@ -68,6 +68,7 @@ class ReplicaMoveSelectorTest {
     }
 
     private static GroupReplicas convergedGroup(int groupId, int home, List<Integer> nodes) {
-        return new GroupReplicas(groupId, home, GroupPhase.SERVING, false, nodes, 1, nodes, List.of(), List.of());
+        return new GroupReplicas(
+                groupId, home, GroupPhase.SERVING, false, nodes, 1, nodes, List.of(), List.of(), List.of(), List.of());
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.GrapeException;
 import io.grape.shards.ReferenceXxHash64;
+import io.grape.shards.ShardHash;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,7 @@ class ConsistentHashRingTest {
     void hashMatchesReferenceXxHash64WithRingSeed() {
         assertThat(ByteBuffer.allocate(8)
                         .order(ByteOrder.LITTLE_ENDIAN)
-                        .putLong(RingHash.SEED)
+                        .putLong(ConsistentHashRing.SEED)
                         .array())
                 .isEqualTo("GRAPERNG".getBytes(StandardCharsets.US_ASCII));
         Random random = new Random(5);
@@ -36,7 +37,8 @@ class ConsistentHashRingTest {
             long first = random.nextLong();
             long second = random.nextLong();
             input.putLong(first).putLong(second);
-            assertThat(RingHash.hash(first, second)).isEqualTo(ReferenceXxHash64.hash(input.array(), RingHash.SEED));
+            assertThat(ShardHash.hashWords(ConsistentHashRing.SEED, first, second))
+                    .isEqualTo(ReferenceXxHash64.hash(input.array(), ConsistentHashRing.SEED));
         }
     }
 
@@ -54,7 +56,6 @@ class ConsistentHashRingTest {
             assertThat(ring.preferenceList(shard, 100)).containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5, 6);
             assertThat(ring.preferenceList(shard, 3)).containsExactly(prefix(ring.preferenceList(shard, 7), 3));
         }
-        assertThat(ring.nodeCount()).isEqualTo(7);
     }
 
     @ParameterizedTest

@@ -56,6 +56,19 @@ class InitialShardTableTest {
                 .isLessThan(4096 / 5);
     }
 
+    @Test
+    void ownersEqualTheRingPlacementWithOneReplica() {
+        for (int shards : new int[] {1, 16, 64, 1024}) {
+            for (int groups = 1; groups <= Math.min(shards, 20); groups++) {
+                Topology topology = Topology.of(
+                        IntStream.rangeClosed(1, groups).mapToObj(NodeSpec::of).toList());
+                ShardTable table = InitialShardTable.of(shards, groups, List.of(1));
+                assertThat(IntStream.range(0, shards).map(table::groupOf).toArray())
+                        .isEqualTo(RingPlacement.place(topology, shards, 1).slots());
+            }
+        }
+    }
+
     /** Existing logs are replayed from this table. */
     @Test
     void assignmentIsStableAcrossReleases() {

@@ -256,9 +256,9 @@ final class MigrationChecker {
             long rows = 0;
             long hash = 0;
             try (PointReader reader = collection.store().newReader()) {
-                for (PointReader.IterationResult visit = reader.next(1);
+                for (PointReader.IterationResult visit = reader.next(1, (_, _) -> true);
                         visit != PointReader.IterationResult.END;
-                        visit = reader.next(1)) {
+                        visit = reader.next(1, (_, _) -> true)) {
                     if (visit == PointReader.IterationResult.POINT
                             && shardOf(
                                             collection.id(),
@@ -352,9 +352,9 @@ final class MigrationChecker {
 
     private void checkRows(int nodeId, int groupId, ShardTable table, Collection collection) {
         try (PointReader reader = collection.store().newReader()) {
-            for (PointReader.IterationResult visit = reader.next(1);
+            for (PointReader.IterationResult visit = reader.next(1, (_, _) -> true);
                     visit != PointReader.IterationResult.END;
-                    visit = reader.next(1)) {
+                    visit = reader.next(1, (_, _) -> true)) {
                 int shard = shardOf(
                         collection.id(), reader.row().idHigh(), reader.row().idLow());
                 if (visit == PointReader.IterationResult.POINT && table.groupOf(shard) != groupId) {

@@ -102,10 +102,7 @@ public final class ReplicaMoveTracker {
 
     private void onConfiguration(ReplicaEntry entry, Membership members, boolean isApplied) {
         int groupId = entry.groupId();
-        List<Integer> incomingVoters = new ArrayList<>();
-        for (int i = 0; i < members.incomingCount(); i++) {
-            incomingVoters.add(members.incoming(i));
-        }
+        List<Integer> incomingVoters = members.incomingVoters();
         if (!members.isJoint() && entry.index() >= currentVoters(groupId).index()) {
             voters.put(groupId, new Voters(entry.index(), incomingVoters));
         }

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -40,13 +41,16 @@ final class BugInjector implements NodeStreams {
     private final Defect defect;
     private final SessionRegistry registry;
     private final HostedGroups groups;
+    private final EpochClock wallClock;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
 
-    BugInjector(NodeStreams streams, Defect defect, SessionRegistry registry, HostedGroups groups) {
+    BugInjector(
+            NodeStreams streams, Defect defect, SessionRegistry registry, HostedGroups groups, EpochClock wallClock) {
         this.streams = streams;
         this.defect = defect;
         this.registry = registry;
         this.groups = groups;
+        this.wallClock = wallClock;
     }
 
     @Override
@@ -68,12 +72,12 @@ final class BugInjector implements NodeStreams {
                 limit);
     }
 
-    /** Release 0.4.0, whose reports lack these fields, had both defects. */
+    /** Makes each peer seem to have this node's clock, or to be slower than this node. */
     private void alterReport(LinkReportEncoder report) {
         if (defect == Defect.OWN_CLOCK_DECIDES) {
-            report.wallClockMs(LinkReportEncoder.wallClockMsNullValue());
+            report.wallClockMs(wallClock.time());
         } else if (defect == Defect.SLOW_LEADER_STAYS) {
-            report.waitNs(LinkReportEncoder.waitNsNullValue());
+            report.waitNs(Long.MAX_VALUE);
         }
     }
 
@@ -156,7 +160,7 @@ final class BugInjector implements NodeStreams {
         if (group != null && group.status().isLeader()) {
             long sessionId = message.getLong(BODY_OFFSET, ByteOrder.LITTLE_ENDIAN);
             long correlationId = message.getLong(BODY_OFFSET + Long.BYTES, ByteOrder.LITTLE_ENDIAN);
-            new ReplyPublisher(registry, groupId)
+            new ReplyPublisher(registry, groupId, () -> 0)
                     .written(sessionId, correlationId, group.status().lastIndex() + 1, 1, false);
         }
     }

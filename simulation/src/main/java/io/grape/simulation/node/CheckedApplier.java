@@ -25,7 +25,7 @@ import io.grape.store.request.UpdateCounts;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StateSample;
 import io.grape.store.storage.CollectionStore;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.nio.ByteOrder;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;

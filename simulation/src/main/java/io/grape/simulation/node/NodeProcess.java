@@ -2,7 +2,7 @@ package io.grape.simulation.node;
 
 import io.grape.cluster.monitor.RequestLatency;
 import io.grape.cluster.placement.NodeRegistrar;
-import io.grape.codecs.FaultException;
+import io.grape.common.FaultException;
 import io.grape.node.assembly.LocalReplicas;
 import io.grape.node.assembly.NodeAssembly;
 import io.grape.node.assembly.Pipeline;
@@ -14,7 +14,11 @@ import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.pipeline.InboundRing;
 import io.grape.raft.pipeline.JournalMaintenance;
+import io.grape.reads.points.QueryWorker;
 import io.grape.server.EndpointAnnouncer;
+import io.grape.server.metrics.RequestMetrics;
+import io.grape.server.security.AuditLog;
+import io.grape.server.security.Authenticator;
 import io.grape.server.session.SessionPolicy;
 import io.grape.server.session.SessionRegistry;
 import io.grape.shards.health.Capacity;
@@ -24,7 +28,6 @@ import io.grape.simulation.world.VirtualNetwork;
 import io.grape.store.capacity.NodeResources;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.query.QueryWorker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -86,10 +89,10 @@ final class NodeProcess {
         int nodeId = environment.nodeId();
         journal = Journal.openThreadless(settings.journal(nodeId, random.nextInt()), environment.disk());
         streams = new SimStreams(environment.network(), nodeId);
-        var syncAgent = new JournalSyncAgent(journal, environment.clock()::nanoTime, new RethrowingListener());
+        var syncAgent = new JournalSyncAgent(journal, environment.clock()::nanoTime, _ -> {});
         journalSync = new SimJournalSync(
                 journal, syncAgent, random.split(), () -> environment.observer().onSynced(nodeId));
-        SessionRegistry registry = new SessionRegistry();
+        SessionRegistry registry = new SessionRegistry(new RequestMetrics(() -> 0), AuditLog.disabled());
         var identity = new NodeIncarnation(
                 storageId, Incarnation.of(incarnation, random.nextInt()), BootstrapPolicy.ALL_MEMBERS, false);
         replicas = new LocalReplicas(
@@ -106,12 +109,14 @@ final class NodeProcess {
         ring = node.rings().of(HostedGroups.METADATA);
         Defect defect = settings.defect();
         agents = node.connect(new NodeAssembly.Ports(
-                defect == Defect.NONE ? streams : new BugInjector(streams, defect, registry, node.groups()),
+                defect == Defect.NONE
+                        ? streams
+                        : new BugInjector(streams, defect, registry, node.groups(), environment.wallClock()),
                 streams,
                 new EndpointAnnouncer.Setup(self, streams::sendTo, peer -> {
                     throw new IllegalStateException("node " + peer + " has another cluster UID");
                 }),
-                SessionPolicy.unauthenticated(new AtomicLong(random.nextLong())::getAndIncrement),
+                new SessionPolicy(new AtomicLong(random.nextLong())::getAndIncrement, Authenticator.NONE, () -> 0),
                 _ -> defect == Defect.SYNC_REPORTED_EARLY ? journal::writtenPosition : journalSync::visiblePosition,
                 () -> "the disk is full",
                 new UnmeasuredLatency(),
@@ -130,7 +135,8 @@ final class NodeProcess {
         for (boolean isControl : List.of(false, true)) {
             queryWorkers.add(node.newQueryWorker(
                     new QueryWorker.Setup("query", isControl, () -> {}, LangUtil::rethrowUnchecked),
-                    node.newQueryContext(List::of, _ -> Capacity.UNKNOWN, null)));
+                    node.newQueryContext(null),
+                    node.newControlContext(List::of, _ -> Capacity.UNKNOWN)));
         }
     }
 
@@ -209,16 +215,6 @@ final class NodeProcess {
         @Override
         public long requests() {
             return 0;
-        }
-    }
-
-    private static final class RethrowingListener implements JournalSyncAgent.Listener {
-        @Override
-        public void onDurable(long position) {}
-
-        @Override
-        public void onSyncFailed(FaultException fault) {
-            throw fault;
         }
     }
 }

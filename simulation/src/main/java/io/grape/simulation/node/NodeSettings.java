@@ -3,7 +3,6 @@ package io.grape.simulation.node;
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.monitor.BalanceSettings;
 import io.grape.cluster.monitor.SlowNodeDetector;
-import io.grape.cluster.placement.GroupGrowth;
 import io.grape.cluster.placement.PlacementPolicy;
 import io.grape.codecs.FeatureVersion;
 import io.grape.node.assembly.AssemblySettings;
@@ -11,14 +10,15 @@ import io.grape.raft.core.RaftLimits;
 import io.grape.raft.core.RaftTiming;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.raft.pipeline.PipelineConfig;
+import io.grape.reads.control.NodeIdentity;
 import io.grape.shards.ShardTable;
 import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.planner.PlannerLimits;
+import io.grape.shards.replicas.Layout;
 import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.shards.table.NodeSpec;
 import io.grape.store.config.NodeLimits;
-import io.grape.store.query.NodeIdentity;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -137,19 +137,11 @@ public record NodeSettings(
         return leases ? TIMING.withLease(LEASE_PERCENT) : TIMING;
     }
 
-    private GroupGrowth growth() {
-        if (isLayoutManual) {
-            return GroupGrowth.MANUAL;
-        }
-        if (maxGroups == groups) {
-            return GroupGrowth.FIXED;
-        }
-        return groups == 1 ? GroupGrowth.AUTOMATIC : GroupGrowth.PER_NODE;
-    }
-
     AssemblySettings assembly(int nodeId) {
+        Layout unlessManual = maxGroups == groups ? Layout.FIXED : Layout.AUTOMATIC;
+        Layout layout = isLayoutManual || !isPlacementEnabled() ? Layout.FULL_COPIES : unlessManual;
         var placement = new PlacementPolicy(
-                Math.max(replicas, ReplicaPlanner.ALL_NODES), growth(), maxGroups, 0, TIMING.electionTimeoutNs());
+                Math.max(replicas, ReplicaPlanner.ALL_NODES), layout, maxGroups, 0, TIMING.electionTimeoutNs());
         var balance = new BalanceSettings(
                 rebalances, BalanceSettings.defaults().mibPerSecond(), CONSISTENCY_CHECK_SECONDS * scale(), planner());
         return new AssemblySettings(

@@ -1,8 +1,8 @@
 package io.grape.simulation.node;
 
 import io.grape.cluster.metadata.ClusterState;
-import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
 import io.grape.node.assembly.ReplicaLifecycle;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.journal.GroupLog;

@@ -1,17 +1,18 @@
 package io.grape.simulation.node;
 
+import io.grape.durability.checkpoint.CheckpointCounter;
 import io.grape.node.assembly.LocalReplicas;
 import io.grape.node.assembly.ReplicaStorage;
+import io.grape.platform.Counters;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftTrace;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.pipeline.ApplyAgent;
 import io.grape.raft.pipeline.GroupSlot;
+import io.grape.reads.control.Purger;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionRegistry;
-import io.grape.store.checkpoint.CheckpointCounters;
-import io.grape.store.query.Purger;
 import io.grape.store.request.Replies;
 import io.grape.store.state.StateMachine;
 import io.grape.store.storage.PurgeProgress;
@@ -81,8 +82,8 @@ final class SimReplicaStorage implements ReplicaStorage {
             SplittableRandom random)
             implements Handle {
         @Override
-        public CheckpointCounters counters() {
-            return new CheckpointCounters();
+        public Counters<CheckpointCounter> counters() {
+            return new Counters<>(CheckpointCounter.class);
         }
 
         @Override

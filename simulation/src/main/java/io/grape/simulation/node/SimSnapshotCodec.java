@@ -4,7 +4,7 @@ import io.grape.store.state.StateMachine;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.StoreFactory;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.StoreManifest;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.grape.simulation.node;
 
-import io.grape.query.index.PayloadIndexer;
-import io.grape.query.index.StoreIndex;
+import io.grape.engine.index.PayloadIndexer;
+import io.grape.engine.index.StoreIndex;
 import io.grape.store.capacity.IndexingBackpressure;
 import io.grape.store.capacity.NodeBudget;
 import io.grape.store.storage.CollectionStore;
@@ -65,7 +65,7 @@ final class SimStores implements StoreFactory {
                 ID_ENTRIES,
                 _ -> BUDGET_BYTES,
                 _ -> {});
-        VectorCollection collection = VectorCollection.of(PointStore.open(config), IndexConfig.disabled());
+        VectorCollection collection = VectorCollection.of(PointStore.create(config), IndexConfig.disabled());
         StoreIndex index = indexer.indexFor(
                 collection.points(),
                 LangUtil::rethrowUnchecked,

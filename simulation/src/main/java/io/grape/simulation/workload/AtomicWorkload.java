@@ -5,6 +5,7 @@ import io.grape.client.collection.Consistency;
 import io.grape.client.collection.UpdateException;
 import io.grape.client.internal.call.CatalogClient;
 import io.grape.client.internal.call.CollectionBinding;
+import io.grape.client.internal.gather.ReadScope;
 import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
@@ -128,7 +129,7 @@ public final class AtomicWorkload {
         if (key != null) {
             BitSet shards = new BitSet();
             shards.set(shardOf(new StoredIds(key).keyRecord(), router.table().shardCount()));
-            request.toShards(shards);
+            request.within(ReadScope.ofKeys(shards));
         }
         Consumer<List<Hit>> check = history.beginRead(isLinearizable);
         pending = PendingCall.query(router, request, check.andThen(_ -> onVerified.run()), _ -> {});

@@ -3,13 +3,14 @@ package io.grape.simulation.workload;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.internal.call.CatalogClient;
 import io.grape.client.internal.call.CollectionBinding;
+import io.grape.client.internal.gather.CoverageCheck;
 import io.grape.client.internal.gather.QueryGather;
+import io.grape.client.internal.gather.ReadScope;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.internal.session.ClientCore;
 import io.grape.client.internal.session.ReplyHandler;
 import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PayloadPath;
 import io.grape.model.schema.CollectionDefinition;
@@ -22,6 +23,7 @@ import io.grape.model.schema.VectorSpec;
 import io.grape.model.strict.SourceRequest;
 import io.grape.shards.ShardTable;
 import io.grape.store.group.HostedGroups;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -144,7 +146,8 @@ final class DocumentWorkload {
             read.check(frames);
             hasFinalRead = isFinal;
         });
-        QueryGather gather = new QueryGather(handler, Operation.QUERY, table, groups.length, true);
+        CoverageCheck coverage = new CoverageCheck().reset(table, ReadScope.ALL, new BitSet(), true);
+        QueryGather gather = new QueryGather(handler, groups.length, coverage);
         for (int part = 0; part < groups.length; part++) {
             send(false, groups[part], gather.part(part), read::encode);
         }

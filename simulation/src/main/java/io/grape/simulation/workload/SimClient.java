@@ -1,11 +1,14 @@
 package io.grape.simulation.workload;
 
+import io.grape.client.internal.gather.CoverageCheck;
+import io.grape.client.internal.gather.ReadScope;
 import io.grape.client.internal.gather.SearchGather;
 import io.grape.client.internal.session.ClientCore;
 import io.grape.client.internal.session.ReplyHandler;
 import io.grape.client.internal.session.RequestSlot;
 import io.grape.client.internal.session.SessionConfig;
 import io.grape.codecs.sbe.Consistency;
+import io.grape.model.schema.Metric;
 import io.grape.shards.ShardHash;
 import io.grape.shards.ShardTable;
 import io.grape.simulation.linearizability.history.Call;
@@ -15,6 +18,7 @@ import io.grape.simulation.world.LocalClock;
 import io.grape.simulation.world.VirtualNetwork;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -355,7 +359,8 @@ public final class SimClient {
                 keys,
                 operationIds,
                 isLinearizable ? new int[0] : groups);
-        SearchGather gather = new SearchGather(operation).reset(table, parts.length, KEYS * 2, true, isLinearizable);
+        CoverageCheck coverage = new CoverageCheck().reset(table, ReadScope.ALL, new BitSet(), isLinearizable);
+        SearchGather gather = new SearchGather(operation, coverage).reset(parts.length, KEYS * 2, Metric.EUCLIDEAN);
         inFlight++;
         for (int part = 0; part < parts.length; part++) {
             int groupId = parts[part];

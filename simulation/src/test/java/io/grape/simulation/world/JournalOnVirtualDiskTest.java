@@ -3,9 +3,9 @@ package io.grape.simulation.world;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
 import java.nio.file.Path;

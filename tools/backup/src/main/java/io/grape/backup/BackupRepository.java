@@ -242,16 +242,8 @@ public final class BackupRepository implements AutoCloseable {
      * Deletes all but the latest complete backups of each cluster, incomplete ones that a complete one has superseded, and
      * unused chunks. Deletes nothing if a chunk of a backup to keep is missing or, in a directory, corrupt.
      *
-     * @param keep number of complete backups to keep, at least 1
+     * @param keep number of complete backups to keep, normally at least 1
      * @param allIncomplete whether to delete every incomplete backup, so that one that is running fails
-     */
-    public Pruned prune(int keep, boolean allIncomplete) {
-        return prune(keep, allIncomplete, null);
-    }
-
-    /**
-     * Like {@link #prune(int, boolean)}, but can be limited to one cluster.
-     *
      * @param clusterUid the only cluster whose complete backups are deleted, in which case {@code keep} may be 0; or null
      */
     public Pruned prune(int keep, boolean allIncomplete, @Nullable String clusterUid) {

@@ -1,8 +1,8 @@
 package io.grape.backup;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.PrivateFiles;
 import io.grape.platform.file.DurableFile;
 import io.grape.platform.file.IoErrors;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.grape.backup;
 import io.grape.client.GrapeClient;
 import io.grape.client.Retries;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import java.util.Optional;
 
 /** Finds out whether a client's key is limited to some collections. */

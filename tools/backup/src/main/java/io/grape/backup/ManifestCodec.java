@@ -1,5 +1,6 @@
 package io.grape.backup;
 
+import io.grape.backup.legacy.OldManifests;
 import io.grape.client.RowTransfer;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
@@ -9,11 +10,11 @@ import io.grape.model.json.Input;
 import io.grape.model.json.Trees;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.SchemaInvariants;
+import io.grape.platform.Checksums;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -21,17 +22,14 @@ import tools.jackson.databind.json.JsonMapper;
 final class ManifestCodec {
     private static final String VERSION = "2";
 
-    /** Version 1 differs only in having no shard keys. */
-    private static final List<String> READABLE_VERSIONS = List.of("1", VERSION);
+    private static final List<String> READABLE_VERSIONS = List.of(OldManifests.FORMAT_WITHOUT_KEYS, VERSION);
 
     private static final Pattern FILE = Pattern.compile("grape-backup (\\d+) ([0-9a-f]{8})\n(.*)", Pattern.DOTALL);
 
     private ManifestCodec() {}
 
     static long checksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return crc.getValue();
+        return Integer.toUnsignedLong(Checksums.of(bytes));
     }
 
     static byte[] encode(Manifest manifest) {
@@ -59,7 +57,7 @@ final class ManifestCodec {
         return new Manifest(
                 id,
                 json.get("cluster").or(BackupInfo.UNKNOWN_CLUSTER, Input::string),
-                json.get("oneInstant").or(false, Input::bool),
+                OldManifests.isOneInstant(json),
                 json.get("collections").list(ManifestCodec::entry));
     }
 
@@ -103,7 +101,7 @@ final class ManifestCodec {
         return new Manifest.Range(
                 new PointId(in.get("untilHigh").integer(), in.get("untilLow").integer()),
                 new RowTransfer.Digest(in.get("rows").count(), in.get("digest").integer()),
-                in.get("keys").or(0, Input::count),
+                OldManifests.keys(in),
                 in.get("chunks").list(ManifestCodec::chunk));
     }
 

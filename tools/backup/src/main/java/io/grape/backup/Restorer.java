@@ -1,6 +1,6 @@
 package io.grape.backup;
 
-import static io.grape.codecs.Principal.SCOPED_STAGING_PREFIX;
+import static io.grape.common.security.Principal.SCOPED_STAGING_PREFIX;
 import static io.grape.model.schema.Names.STAGING_PREFIX;
 
 import io.grape.client.GrapeClient;

@@ -9,6 +9,7 @@ import io.grape.model.json.CatalogCodec;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.SchemaInvariants;
+import io.grape.platform.Checksums;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -103,7 +104,7 @@ final class SnapshotFormat {
 
         private void writeFrame(int type, byte[] content) throws IOException {
             byte[] header = new byte[FRAME_HEADER_BYTES];
-            wrap(header).putInt(type).putInt(content.length).putInt((int) ManifestCodec.checksum(content));
+            wrap(header).putInt(type).putInt(content.length).putInt(Checksums.of(content));
             out.write(header);
             out.write(content);
         }

@@ -20,6 +20,7 @@ import io.grape.model.schema.Datatype;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorSpec;
+import io.grape.model.update.Updates;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -180,11 +181,8 @@ final class CopyCheck {
                 <= norm * (spec.datatype().stored() == Datatype.FLOAT16 ? FLOAT16_ERROR : FLOAT32_ERROR);
     }
 
-    private static double norm(float[] vector) {
-        double squared = 0;
-        for (float component : vector) {
-            squared += (double) component * component;
-        }
-        return Math.sqrt(squared);
+    /** Returns the Euclidean length of a vector. */
+    static double norm(float[] vector) {
+        return Math.sqrt(Updates.squaredNorm(vector));
     }
 }

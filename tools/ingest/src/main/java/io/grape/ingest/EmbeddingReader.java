@@ -1,5 +1,6 @@
 package io.grape.ingest;
 
+import io.grape.client.Retries;
 import io.grape.client.TextEmbedder;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** Reads rows ahead, and adds the vectors of their texts. A row whose text a model refuses is rejected. Not thread-safe. */
 final class EmbeddingReader implements RowReader {
@@ -98,17 +98,11 @@ final class EmbeddingReader implements RowReader {
 
     private List<float[]> awaitQuota(List<String> texts, String vector, String model) {
         long startNs = System.nanoTime();
-        while (true) {
-            try {
-                return embedder.documents(vector, model, texts);
-            } catch (GrapeException failure) {
-                long waitedNs = System.nanoTime() - startNs;
-                if (failure.code() != ErrorCode.RATE_LIMITED || waitedNs > stallTimeout.toNanos()) {
-                    throw failure;
-                }
-                LockSupport.parkNanos(Math.max(RETRY_DELAY_NS, waitedNs / 2));
-            }
-        }
+        return Retries.DEFAULT.repeat(() -> embedder.documents(vector, model, texts), (failure, _) -> {
+            long waitedNs = System.nanoTime() - startNs;
+            boolean isRepeated = failure.code() == ErrorCode.RATE_LIMITED && waitedNs <= stallTimeout.toNanos();
+            return isRepeated ? Duration.ofNanos(Math.max(RETRY_DELAY_NS, waitedNs / 2)) : null;
+        });
     }
 
     @Override

@@ -10,33 +10,32 @@ import io.grape.client.RowTransfer;
 import io.grape.client.bulk.EncodedRow;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.PrivateFiles;
+import io.grape.engine.filter.CompiledFilter;
+import io.grape.engine.filter.Expiry;
+import io.grape.engine.filter.SortedArrays;
 import io.grape.ingest.format.ExportFile;
 import io.grape.model.Checks;
 import io.grape.model.PayloadPath;
-import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.query.Hit;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Sharding;
-import io.grape.query.filter.CompiledFilter;
-import io.grape.query.filter.Expiry;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.platform.file.DurableFile;
+import io.grape.vectors.search.WorkMeter;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -127,9 +126,7 @@ public final class Export {
         partial.toFile().deleteOnExit();
         try {
             long count = client.bulk().atOneInstant(info, (pinned, rows) -> write(partial, pinned, unexpired, rows));
-            try (FileChannel written = FileChannel.open(partial, StandardOpenOption.WRITE)) {
-                written.force(true);
-            }
+            DurableFile.sync(partial);
             PrivateFiles.restrict(partial, LoggerFactory.getLogger(Export.class)::warn);
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
             return count;
@@ -219,10 +216,10 @@ public final class Export {
         protected @Nullable Hit computeNext() {
             while (page.hasNext() || nextPage()) {
                 EncodedRow row = page.next();
-                PointId id = row.pointId();
                 read++;
                 if (row.recordedKey() == null
-                        && condition.test(id.high(), id.low(), row::payload, row::has, WorkMeter.UNLIMITED)) {
+                        && condition.test(
+                                row::pointId, row::payload, row::has, new SortedArrays(), WorkMeter.UNLIMITED)) {
                     selected++;
                     return row.toHit(collection.schema());
                 }

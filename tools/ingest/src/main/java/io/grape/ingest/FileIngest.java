@@ -241,11 +241,7 @@ final class FileIngest {
                     "vector has " + vector.length + " dimensions, but the collection expects "
                             + collection.dimension());
         }
-        double squaredNorm = 0;
-        for (float component : vector) {
-            squaredNorm += (double) component * component;
-        }
-        if (!(squaredNorm <= Updates.MAX_NORM * Updates.MAX_NORM)) {
+        if (!(Updates.squaredNorm(vector) <= Updates.MAX_NORM * Updates.MAX_NORM)) {
             row.reject(ErrorCode.NOT_FINITE, "vector contains NaN or infinity, or its norm overflows float32");
         } else if (vector.length == collection.dimension()) {
             VectorColumn column = collection.schema().denseDefault();

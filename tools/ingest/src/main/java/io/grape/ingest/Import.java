@@ -35,16 +35,19 @@ public final class Import {
     static final int DEFAULT_BATCH = 1024;
     static final int DEFAULT_IN_FLIGHT = 16;
 
-    private final String collection;
-    private boolean create;
-    private @Nullable Metric metric;
-    private final Map<String, String> modelByVector = new TreeMap<>();
-    private int batch = DEFAULT_BATCH;
+    final String collection;
+    boolean create;
+
+    @Nullable
+    Metric metric;
+
+    final Map<String, String> modelByVector = new TreeMap<>();
+    int batch = DEFAULT_BATCH;
     private int inFlight = DEFAULT_IN_FLIGHT;
     private double maxRate = Double.POSITIVE_INFINITY;
     private @Nullable Duration maxSearchP99;
     private Duration stallTimeout = DEFAULT_STALL_TIMEOUT;
-    private Resume resume = Resume.IF_PRESENT;
+    Resume resume = Resume.IF_PRESENT;
     private @Nullable Path stateFile;
     private @Nullable Path rejectsFile;
     private ProgressListener listener = ProgressListener.NONE;
@@ -188,8 +191,7 @@ public final class Import {
         Path rejects = rejectsFile != null ? rejectsFile : files.stateFile("." + collection + ".rejects.jsonl");
         var settings =
                 new IngestSettings(inFlight, maxRate, maxSearchP99, stallTimeout, CHECKPOINT_INTERVAL, state, rejects);
-        var request = new IngestRun.Request(
-                files.inputs(), collection, create, metric, new TreeMap<>(modelByVector), batch, resume);
-        return new IngestRun(config.toBuilder().clientId(0).firstSequence(1).build(), request, settings).run(listener);
+        ClientConfig anonymous = config.toBuilder().clientId(0).firstSequence(1).build();
+        return new IngestRun(anonymous, files.inputs(), this, settings).run(listener);
     }
 }

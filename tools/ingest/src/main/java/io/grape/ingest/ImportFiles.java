@@ -1,8 +1,8 @@
 package io.grape.ingest;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.PrivateFiles;
 import io.grape.ingest.format.InputRow;
 import io.grape.ingest.format.Inputs;
 import io.grape.ingest.format.ReadOptions;

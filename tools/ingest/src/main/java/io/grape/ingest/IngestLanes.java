@@ -10,22 +10,14 @@ import java.util.Arrays;
 /**
  * Partitions points into lanes, one for each group that owns shards in a given shard table. The points of a batch
  * that share a lane form one write, and the lane index is part of that write's sequence number. Immutable.
+ *
+ * @param groups the group of each lane, in ascending order
+ * @param digest identifies the shard assignment
  */
-final class IngestLanes {
+@SuppressWarnings("ArrayRecordComponent") // never compared or shared
+record IngestLanes(ShardTable table, int[] groups, String digest) {
     /** Largest lane count for which two batches fit in the cluster's deduplication window. */
     static final int MAX_LANES = 128;
-
-    private final ShardTable table;
-    private final int[] laneByGroup;
-    private final int count;
-    private final String digest;
-
-    private IngestLanes(ShardTable table, int[] laneByGroup, int count, String digest) {
-        this.table = table;
-        this.laneByGroup = laneByGroup;
-        this.count = count;
-        this.digest = digest;
-    }
 
     /**
      * Creates the lanes for a shard table.
@@ -45,11 +37,7 @@ final class IngestLanes {
                     "the cluster has " + groups.length + " data groups, but grape ingest supports at most "
                             + MAX_LANES);
         }
-        int[] laneByGroup = new int[groups[groups.length - 1] + 1];
-        for (int lane = 0; lane < groups.length; lane++) {
-            laneByGroup[groups[lane]] = lane;
-        }
-        return new IngestLanes(table, laneByGroup, groups.length, digest(owners));
+        return new IngestLanes(table, groups, digest(owners));
     }
 
     private static String digest(int[] owners) {
@@ -60,16 +48,11 @@ final class IngestLanes {
 
     /** Returns the number of lanes. */
     int count() {
-        return count;
-    }
-
-    /** Returns a digest that identifies the shard assignment. */
-    String digest() {
-        return digest;
+        return groups.length;
     }
 
     /** Returns the lane of a point. */
     int laneOf(int collectionId, long idHigh, long idLow) {
-        return laneByGroup[table.groupOf(table.shardOf(collectionId, idHigh, idLow))];
+        return Arrays.binarySearch(groups, table.groupOf(table.shardOf(collectionId, idHigh, idLow)));
     }
 }

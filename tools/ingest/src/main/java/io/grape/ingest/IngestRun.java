@@ -3,6 +3,7 @@ package io.grape.ingest;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
+import io.grape.client.Retries;
 import io.grape.client.RetryAdvice;
 import io.grape.client.TextEmbedder;
 import io.grape.client.collection.CollectionInfo;
@@ -35,8 +36,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -47,10 +46,11 @@ import tools.jackson.databind.node.ObjectNode;
  * thread-safe.
  *
  * @param config settings of each connection, without a fixed client id
- * @param request file and destination
+ * @param inputs input files
+ * @param request the destination and how to fill it
  * @param settings throughput and checkpoint settings
  */
-record IngestRun(ClientConfig config, Request request, IngestSettings settings) {
+record IngestRun(ClientConfig config, Inputs inputs, Import request, IngestSettings settings) {
     /** Requests must not time out before the run does, or a later batch would take the abandoned batch's slot. */
     private static final Duration NO_TIMEOUT = Duration.ofDays(3650);
 
@@ -58,42 +58,22 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
     private static final String MARKER = "grape_ingest";
 
     private static final int PROBE_REQUEST_SLOTS = 2;
-    private static final long RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-    /**
-     * Describes an import.
-     *
-     * @param inputs input files
-     * @param collection destination collection name
-     * @param create whether to create the collection if it is missing
-     * @param metric metric that the collection must have, or null to accept any and create with cosine
-     * @param modelByVector the models that embed the text column
-     * @param batchPoints maximum points per write
-     * @param resume resume policy
-     */
-    record Request(
-            Inputs inputs,
-            String collection,
-            boolean create,
-            @Nullable Metric metric,
-            Map<String, String> modelByVector,
-            int batchPoints,
-            Resume resume) {
-        /** Validates the batch size and the models. */
-        Request {
-            if (modelByVector.isEmpty() != (inputs.options().columns().textColumn() == null)) {
-                throw new GrapeException(
-                        ErrorCode.INVALID_CONFIGURATION, "--text-column and --model need each other; give both");
-            }
-            if (inputs.vectors().stream().anyMatch(field -> modelByVector.containsKey(field.name()))) {
-                throw new GrapeException(
-                        ErrorCode.INVALID_CONFIGURATION,
-                        "a column and a model fill the same vector; name one with --model VECTOR=MODEL");
-            }
-            if (batchPoints < 1) {
-                throw new GrapeException(
-                        ErrorCode.INVALID_CONFIGURATION, "--batch must be at least 1, got " + batchPoints);
-            }
+    /** Validates the batch size and the models. */
+    IngestRun {
+        if (request.modelByVector.isEmpty() != (inputs.options().columns().textColumn() == null)) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION, "--text-column and --model need each other; give both");
+        }
+        if (inputs.vectors().stream().anyMatch(field -> request.modelByVector.containsKey(field.name()))) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "a column and a model fill the same vector; name one with --model VECTOR=MODEL");
+        }
+        if (request.batch < 1) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION, "--batch must be at least 1, got " + request.batch);
         }
     }
 
@@ -144,9 +124,9 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
     }
 
     private CollectionSchema initialSchema(GrapeClient client) {
-        CollectionSchema schema = request.inputs().schema(request.metric());
-        Metric metric = Objects.requireNonNullElse(request.metric(), Metric.COSINE);
-        for (Map.Entry<String, String> entry : request.modelByVector().entrySet()) {
+        CollectionSchema schema = inputs.schema(request.metric);
+        Metric metric = Objects.requireNonNullElse(request.metric, Metric.COSINE);
+        for (Map.Entry<String, String> entry : request.modelByVector.entrySet()) {
             String model = entry.getValue();
             schema = schema.withVector(
                     entry.getKey(),
@@ -185,31 +165,38 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
             long startNs,
             Attempt attempt)
             throws IOException {
-        IngestCheckpoint saved = initial;
-        IngestCheckpoint.Boundary startPosition = saved == null ? IngestCheckpoint.Boundary.NONE : saved.position();
-        long rows = -1;
-        long lastProgressNs = startNs;
-        while (true) {
-            long earlierPoints = saved == null ? 0 : saved.points() - startPosition.points();
-            ProgressListener attemptProgress =
-                    (fraction, points, rejected) -> progress.onProgress(fraction, earlierPoints + points, rejected);
-            try {
-                return attempt.run(rows < 0, saved, attemptProgress).since(startPosition, System.nanoTime() - startNs);
-            } catch (GrapeException ex) {
-                if (ex.code() != ErrorCode.NOT_OWNER) {
-                    throw ex;
+        IngestCheckpoint.Boundary start = initial == null ? IngestCheckpoint.Boundary.NONE : initial.position();
+        var backoff = new Retries.Backoff<IOException>() {
+            @Nullable
+            IngestCheckpoint saved = initial;
+
+            long rows = -1;
+            long lastProgressNs = startNs;
+
+            @Override
+            public @Nullable Duration delayAfter(GrapeException failure, int attempts) throws IOException {
+                if (failure.code() != ErrorCode.NOT_OWNER) {
+                    return null;
                 }
                 saved = IngestCheckpoint.load(settings.checkpoint());
                 if (saved.rows() > rows) {
                     rows = saved.rows();
                     lastProgressNs = System.nanoTime();
-                } else if (System.nanoTime() - lastProgressNs
-                        > settings.stallTimeout().toNanos()) {
-                    throw ex;
+                    return RETRY_DELAY;
                 }
-                LockSupport.parkNanos(RETRY_DELAY_NS);
+                boolean isStalled = System.nanoTime() - lastProgressNs
+                        > settings.stallTimeout().toNanos();
+                return isStalled ? null : RETRY_DELAY;
             }
-        }
+        };
+        Retries.Step<IngestResult, IOException> step = () -> {
+            IngestCheckpoint from = backoff.saved;
+            long earlierPoints = from == null ? 0 : from.points() - start.points();
+            ProgressListener attemptProgress =
+                    (fraction, points, rejected) -> progress.onProgress(fraction, earlierPoints + points, rejected);
+            return attempt.run(backoff.rows < 0, from, attemptProgress);
+        };
+        return Retries.DEFAULT.repeat(step, backoff).since(start, System.nanoTime() - startNs);
     }
 
     /** Connects the client of a {@link FileIngest}. */
@@ -230,7 +217,7 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
         }
         IngestCheckpoint latest = saved;
         // The old sequence numbers are not valid for a different shard assignment, or if a model refuses other texts.
-        if (saved.isCompatibleWith(lanes) && request.modelByVector().isEmpty()) {
+        if (saved.isCompatibleWith(lanes) && request.modelByVector.isEmpty()) {
             try {
                 return attempt(destination, lanes, saved, progress);
             } catch (GrapeException failure) {
@@ -242,7 +229,7 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
         }
         try (GrapeClient client = GrapeClient.connect(config)) {
             IngestPlan plan = plan(destination, client, rows -> rows);
-            requireSamePlan(latest, plan.fingerprint(destination.collection().id(), request.modelByVector()));
+            requireSamePlan(latest, plan.fingerprint(destination.collection().id(), request.modelByVector));
             new UncertainRows(client.collection(destination.collection()), plan, lanes, latest).requireUnchanged();
         }
         return attempt(
@@ -251,16 +238,13 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
 
     private IngestPlan plan(Destination destination, GrapeClient client, UnaryOperator<RowReader> embedding) {
         return new IngestPlan(
-                request.inputs(),
-                destination.firstIds(),
-                Math.min(request.batchPoints(), client.maxBatchPoints()),
-                embedding);
+                inputs, destination.firstIds(), Math.min(request.batch, client.maxBatchPoints()), embedding);
     }
 
     private IngestResult attempt(
             Destination destination, IngestLanes lanes, @Nullable IngestCheckpoint resumable, ProgressListener progress)
             throws IOException {
-        Map<String, String> models = request.modelByVector();
+        Map<String, String> models = request.modelByVector;
         long clientId = resumable == null ? UUID.randomUUID().getMostSignificantBits() : resumable.clientId();
         // Recording a model is a write, for which the client of the batches has no sequence number.
         ClientConfig forTexts =
@@ -301,12 +285,12 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
 
     private @Nullable IngestCheckpoint loadCheckpoint() throws IOException {
         boolean exists = Files.exists(settings.checkpoint());
-        if (request.resume() == Resume.REQUIRED && !exists) {
+        if (request.resume == Resume.REQUIRED && !exists) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     settings.checkpoint() + " not found: there is no import to resume; omit --resume to start one");
         }
-        return exists && request.resume() != Resume.NEVER ? IngestCheckpoint.load(settings.checkpoint()) : null;
+        return exists && request.resume != Resume.NEVER ? IngestCheckpoint.load(settings.checkpoint()) : null;
     }
 
     /**
@@ -314,28 +298,27 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
      * reserved for batches.
      */
     private Destination prepare(@Nullable IngestCheckpoint saved, ProgressListener progress) throws IOException {
-        Inputs inputs = request.inputs();
         if (settings.maxSearchP99() != null
                 && inputs.schema(null).denseDefault() == null
-                && !request.modelByVector().containsKey(Vector.DEFAULT_NAME)) {
+                && !request.modelByVector.containsKey(Vector.DEFAULT_NAME)) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     "--max-search-p99 has no effect without a dense default vector; use --max-rate");
         }
         try (GrapeClient client = GrapeClient.connect(config)) {
             boolean exists = client.listCollections().stream()
-                    .anyMatch(info -> info.name().equals(request.collection())
-                            || info.aliases().contains(request.collection()));
-            CollectionInfo collection = request.create() && !exists
-                    ? client.createCollection(request.collection(), initialSchema(client))
+                    .anyMatch(info -> info.name().equals(request.collection)
+                            || info.aliases().contains(request.collection));
+            CollectionInfo collection = request.create && !exists
+                    ? client.createCollection(request.collection, initialSchema(client))
                             .info()
-                    : client.fixedCollection(request.collection()).info();
+                    : client.fixedCollection(request.collection).info();
             inputs.vectors().forEach(field -> requireVector(field, collection));
-            request.modelByVector().forEach((vector, model) -> requireEmbedded(vector, model, collection));
+            request.modelByVector.forEach((vector, model) -> requireEmbedded(vector, model, collection));
             requireSharding(collection);
             Map<UUID, Long> firstIds = new RowNumbering(client.collection(collection), inputs).firstIds(saved);
             client.collection(collection).createShardKeys(inputs.emptyKeys());
-            adoptRecords(client.collection(collection).embedder(), inputs);
+            adoptRecords(client.collection(collection).embedder());
             if (!firstIds.isEmpty()) {
                 progress.onNote("Rows are numbered from " + Collections.min(firstIds.values()));
             }
@@ -371,7 +354,7 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
     }
 
     /** Otherwise later queries and writes would use another model or analysis than the imported vectors. */
-    private static void adoptRecords(TextEmbedder target, Inputs inputs) {
+    private void adoptRecords(TextEmbedder target) {
         for (VectorField field : inputs.vectors()) {
             VectorColumn declared = inputs.schema(null).findColumn(field.name());
             if (declared != null) {
@@ -382,7 +365,7 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
 
     private void requireSharding(CollectionInfo collection) {
         boolean needsKeys = collection.schema().sharding() == Sharding.BY_KEY;
-        if (needsKeys != request.inputs().hasShardKeys()) {
+        if (needsKeys != inputs.hasShardKeys()) {
             String problem = needsKeys
                     ? "has custom sharding, but the rows have no shard keys; give --shard-key or --shard-key-column"
                     : "is sharded by point id, but the rows have shard keys; use --create with a new collection";
@@ -400,7 +383,7 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
                     "collection '" + collection.name() + "' has no " + field.describe() + remedy(field, collection));
         }
         requireMetric(column, collection);
-        VectorColumn declared = request.inputs().schema(null).findColumn(field.name());
+        VectorColumn declared = inputs.schema(null).findColumn(field.name());
         if (declared != null) {
             RecordedModel.checkComparable(column.spec(), declared.spec());
             var _ = RecordedBm25.resolve(column, RecordedBm25.of(declared.spec()));
@@ -423,7 +406,7 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
     }
 
     private void requireMetric(VectorColumn column, CollectionInfo collection) {
-        Metric metric = request.metric();
+        Metric metric = request.metric;
         if (column.spec().kind() != VectorSpec.Kind.SPARSE
                 && metric != null
                 && metric != column.spec().metric()) {

@@ -5,6 +5,7 @@ import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.WriteResult;
 import io.grape.codecs.MessageLimits;
+import io.grape.common.BoundedBatch;
 import io.grape.ingest.format.InputRow;
 import io.grape.model.Point;
 import io.grape.model.PointId;
@@ -25,32 +26,30 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accumulates the current batch, partitioned into lanes. Batch boundaries depend only on the plan, the lanes and the
- * starting row, so rows that are already committed still count towards the limits. Not thread-safe.
+ * starting row, so rows that are already committed still count towards the limits.
+ *
+ * <p>A {@link io.grape.client.BatchIngestor} fills its batches in the same way, but cannot send these. Its boundaries depend
+ * on timing, and a resumed import must repeat each write exactly for the cluster to deduplicate it. Not thread-safe.
  */
 final class LaneBatches {
     private final CollectionInfo collection;
-    private final RowPlan plan;
     private final IngestLanes lanes;
-    private final List<List<InputRow>> pending = new ArrayList<>();
+    private final List<BoundedBatch<InputRow>> pending = new ArrayList<>();
     private final ArrayDeque<InputRow> spareRows = new ArrayDeque<>();
     private final int dimension;
     private final PointBatch plainPoints;
     private final BitSet[] rows;
-    private final int[] counts;
-    private final long[] bytes;
     private int size;
 
     LaneBatches(CollectionInfo collection, RowPlan plan, IngestLanes lanes) {
         this.collection = collection;
-        this.plan = plan;
         this.lanes = lanes;
         this.dimension = collection.schema().denseDefault() == null ? 0 : collection.dimension();
         this.plainPoints = new PointBatch(Math.max(1, dimension));
         this.rows = new BitSet[lanes.count()];
-        this.counts = new int[lanes.count()];
-        this.bytes = new long[lanes.count()];
+        long maxBytes = MessageLimits.PART_BYTES - PointBatch.encodedLength(0, dimension, 0);
         for (int lane = 0; lane < rows.length; lane++) {
-            pending.add(new ArrayList<>());
+            pending.add(new BoundedBatch<>(plan.maxBatchPoints(), maxBytes));
             rows[lane] = new BitSet();
         }
     }
@@ -92,9 +91,7 @@ final class LaneBatches {
 
     /** Returns whether a lane has capacity for another point of the given encoded length. */
     boolean fits(int lane, long length) {
-        return counts[lane] == 0
-                || (counts[lane] < plan.maxBatchPoints()
-                        && PointBatch.encodedLength(0, dimension, bytes[lane] + length) <= MessageLimits.PART_BYTES);
+        return pending.get(lane).fits(length);
     }
 
     /**
@@ -104,18 +101,18 @@ final class LaneBatches {
      * @param alreadyCommitted if true, the point counts towards the limits but is not sent
      */
     void add(int lane, int row, boolean alreadyCommitted, InputRow point, long length) {
-        counts[lane]++;
-        bytes[lane] += length;
         size++;
-        if (!alreadyCommitted) {
-            pending.get(lane).add(point);
+        if (alreadyCommitted) {
+            pending.get(lane).skip(length);
+        } else {
+            pending.get(lane).add(point, length);
             rows[lane].set(row);
         }
     }
 
     /** Returns whether a lane has reached the maximum number of points. */
     boolean isFull(int lane) {
-        return counts[lane] == plan.maxBatchPoints();
+        return pending.get(lane).isFull();
     }
 
     boolean isEmpty() {
@@ -129,12 +126,12 @@ final class LaneBatches {
 
     /** Returns the number of points to send for a lane. */
     int pendingPointsIn(int lane) {
-        return pending.get(lane).size();
+        return pending.get(lane).items().size();
     }
 
     /** Sends the points of a lane as one write. */
     CompletableFuture<WriteResult> send(int lane, SequencedWrites writes, long sequence) {
-        List<InputRow> points = pending.get(lane);
+        List<InputRow> points = pending.get(lane).items();
         if (collection.schema().sharding() == Sharding.BY_KEY) {
             Map<ShardKey, List<Point>> byKey = new LinkedHashMap<>();
             for (InputRow row : points) {
@@ -154,7 +151,7 @@ final class LaneBatches {
 
     /** Returns the number of points to send across all lanes. */
     int pendingPoints() {
-        return pending.stream().mapToInt(List::size).sum();
+        return pending.stream().mapToInt(lane -> lane.items().size()).sum();
     }
 
     /** Returns a copy of each lane's set of rows to send, with null for empty lanes. */
@@ -170,12 +167,10 @@ final class LaneBatches {
     void clear() {
         size = 0;
         for (int lane = 0; lane < rows.length; lane++) {
-            pending.get(lane).forEach(InputRow::clear);
-            spareRows.addAll(pending.get(lane));
+            pending.get(lane).items().forEach(InputRow::clear);
+            spareRows.addAll(pending.get(lane).items());
             pending.get(lane).clear();
             rows[lane].clear();
-            counts[lane] = 0;
-            bytes[lane] = 0;
         }
     }
 }

@@ -117,14 +117,8 @@ final class OverwriteCheck {
         if (spec.datatype() == Datatype.UINT8) {
             return IntStream.range(0, row.length).allMatch(i -> Math.clamp((long) row[i], 0, 255) == stored[i]);
         }
-        double length = length(stored);
-        double scale = spec.metric() == Metric.COSINE && length > 0 ? length / length(row) : 1;
+        double length = CopyCheck.norm(stored);
+        double scale = spec.metric() == Metric.COSINE && length > 0 ? length / CopyCheck.norm(row) : 1;
         return IntStream.range(0, row.length).allMatch(i -> Math.abs(row[i] * scale - stored[i]) <= TOLERANCE * length);
-    }
-
-    private static double length(float[] vector) {
-        return Math.sqrt(IntStream.range(0, vector.length)
-                .mapToDouble(i -> (double) vector[i] * vector[i])
-                .sum());
     }
 }

@@ -1,6 +1,6 @@
 package io.grape.ingest;
 
-import io.grape.codecs.PrivateFiles;
+import io.grape.common.PrivateFiles;
 import io.grape.ingest.format.InputRow;
 import io.grape.model.json.Trees;
 import java.io.BufferedOutputStream;

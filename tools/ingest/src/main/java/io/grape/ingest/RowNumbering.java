@@ -27,19 +27,11 @@ import tools.jackson.databind.JsonNode;
  * when it is imported again, alone or with others. To number an empty collection from 0, an import first announces
  * itself there and then looks for other imports. Of several that start together, at most one sees no other.
  */
-final class RowNumbering {
+record RowNumbering(CollectionClient collection, Inputs inputs) {
     private static final String KEY_PREFIX = "grape_import_";
 
     /** Keeps the record at a fraction of the size limit of a collection's definition. */
     private static final int MAX_RECORDED_FILES = 4096;
-
-    private final CollectionClient collection;
-    private final Inputs inputs;
-
-    RowNumbering(CollectionClient collection, Inputs inputs) {
-        this.collection = collection;
-        this.inputs = inputs;
-    }
 
     /**
      * Returns the id of the first row by file identity. Rows without ids in other files must get UUIDs.

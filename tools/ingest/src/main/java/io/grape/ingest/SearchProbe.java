@@ -108,10 +108,13 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
     /** The callback API cannot search a collection with shard keys. */
     private void searchAllKeys(float[] vector) {
         QueryRequest request = QueryRequest.nearest(vector).limit(NEIGHBOURS).withPayload(PayloadSelector.NONE);
-        CompletableFuture<?> _ = queries.queryAsync(request).whenComplete((_, failure) -> {
-            window.record(failure == null ? System.nanoTime() - sentNs : TIMEOUT.toNanos());
-            isInFlight.set(false);
-        });
+        // Composed, so that a search that finds no request slot fails the future and not this thread.
+        CompletableFuture<?> _ = CompletableFuture.completedFuture(request)
+                .thenCompose(queries::queryAsync)
+                .whenComplete((_, failure) -> {
+                    window.record(failure == null ? System.nanoTime() - sentNs : TIMEOUT.toNanos());
+                    isInFlight.set(false);
+                });
     }
 
     @Override

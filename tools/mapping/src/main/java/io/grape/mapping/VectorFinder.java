@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the vectors in a sample of rows. Content decides which columns qualify, and names only break ties. */
-final class VectorFinder {
+record VectorFinder(List<Map<String, @Nullable Object>> sample) {
     static final Pattern VECTOR_NAME = Pattern.compile("(?i)(.*[^a-z])?(vec|emb)s?|.*(vector|embedding)s?");
     private static final Pattern NUMBERED = Pattern.compile("(.*?)(\\d{1,6})");
     private static final Pattern ENCODING_SUFFIX = Pattern.compile("(?i)_?(b64|base64|bytes|blob)$");
@@ -41,12 +41,6 @@ final class VectorFinder {
     }
 
     private record Candidate(VectorField field, Evidence evidence) {}
-
-    private final List<Map<String, @Nullable Object>> sample;
-
-    VectorFinder(List<Map<String, @Nullable Object>> sample) {
-        this.sample = sample;
-    }
 
     List<VectorField> find(List<String> columns) {
         List<Candidate> candidates = new ArrayList<>();

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param external whether to connect to a driver running in {@code directory} instead of launching one
  * @param threadingMode threading mode of an embedded driver
  * @param idleMode idle strategy of the driver's threads
- * @param socketBufferLength requested socket buffer length in bytes, capped by the operating system's limit
  * @param requiredSpaceBytes expected total size of the term buffers, used to decide whether they fit in shared memory
  */
 public record DriverConfig(
@@ -21,27 +20,16 @@ public record DriverConfig(
         boolean external,
         DriverThreadingMode threadingMode,
         IdleMode idleMode,
-        int socketBufferLength,
         long requiredSpaceBytes) {
-    /** Holds a 1 MiB receiver window plus the kernel's per-packet overhead. */
-    public static final int DEFAULT_SOCKET_BUFFER_LENGTH = 2 * 1024 * 1024;
 
     /** Enough for one node of a three-node cluster with a few clients. */
     public static final long DEFAULT_REQUIRED_SPACE_BYTES = 192L * 1024 * 1024;
-
-    private static final int MIN_SOCKET_BUFFER_LENGTH = 16 * 1024;
 
     /** Validates the settings. Error messages start with the name of the invalid setting. */
     public DriverConfig {
         if (external && directory == null) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION, "aeronDirectory: required when using an external driver");
-        }
-        if (socketBufferLength < MIN_SOCKET_BUFFER_LENGTH) {
-            throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION,
-                    "socketBufferLength: must be at least " + MIN_SOCKET_BUFFER_LENGTH + " bytes, but was "
-                            + socketBufferLength);
         }
         if (requiredSpaceBytes < 0) {
             throw new GrapeException(
@@ -53,37 +41,31 @@ public record DriverConfig(
     /** Returns the default settings for an embedded driver. */
     public static DriverConfig embedded() {
         return new DriverConfig(
-                null,
-                false,
-                DriverThreadingMode.SHARED,
-                IdleMode.BACKOFF,
-                DEFAULT_SOCKET_BUFFER_LENGTH,
-                DEFAULT_REQUIRED_SPACE_BYTES);
+                null, false, DriverThreadingMode.SHARED, IdleMode.BACKOFF, DEFAULT_REQUIRED_SPACE_BYTES);
     }
 
     /** Returns settings for connecting to an external driver running in {@code directory}. */
     public static DriverConfig external(Path directory) {
-        return new DriverConfig(
-                directory, true, DriverThreadingMode.SHARED, IdleMode.BACKOFF, DEFAULT_SOCKET_BUFFER_LENGTH, 0);
+        return new DriverConfig(directory, true, DriverThreadingMode.SHARED, IdleMode.BACKOFF, 0);
     }
 
     /** Returns a copy with the given Aeron directory. */
     public DriverConfig withDirectory(@Nullable Path value) {
-        return new DriverConfig(value, external, threadingMode, idleMode, socketBufferLength, requiredSpaceBytes);
+        return new DriverConfig(value, external, threadingMode, idleMode, requiredSpaceBytes);
     }
 
     /** Returns a copy with the given idle mode. */
     public DriverConfig withIdleMode(IdleMode value) {
-        return new DriverConfig(directory, external, threadingMode, value, socketBufferLength, requiredSpaceBytes);
+        return new DriverConfig(directory, external, threadingMode, value, requiredSpaceBytes);
     }
 
     /** Returns a copy with the given threading mode. */
     public DriverConfig withThreadingMode(DriverThreadingMode value) {
-        return new DriverConfig(directory, external, value, idleMode, socketBufferLength, requiredSpaceBytes);
+        return new DriverConfig(directory, external, value, idleMode, requiredSpaceBytes);
     }
 
     /** Returns a copy with the given space requirement in bytes. */
     public DriverConfig withRequiredSpace(long value) {
-        return new DriverConfig(directory, external, threadingMode, idleMode, socketBufferLength, value);
+        return new DriverConfig(directory, external, threadingMode, idleMode, value);
     }
 }

@@ -8,8 +8,8 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.AeronException;
-import io.grape.codecs.FaultException;
-import io.grape.codecs.PrivateFiles;
+import io.grape.common.FaultException;
+import io.grape.common.PrivateFiles;
 import io.grape.platform.HotPath;
 import java.io.IOException;
 import java.io.InputStream;
@@ -72,6 +72,9 @@ public final class DriverHandle implements AutoCloseable {
     private static final int MAX_SYSCTL_LENGTH = 64;
     private static final int MAX_WINDOW_LENGTH = 1024 * 1024;
 
+    /** Holds the receiver window plus the kernel's per-packet overhead. */
+    private static final int SOCKET_BUFFER_LENGTH = 2 * MAX_WINDOW_LENGTH;
+
     private final @Nullable MediaDriver driver;
     private final @Nullable DriverLock lock;
     private final @Nullable AgentInvoker invoker;
@@ -100,7 +103,7 @@ public final class DriverHandle implements AutoCloseable {
         Hooks(boolean isEmbedded, Clocks clocks) {
             this(
                     new PortUnreachableTracker(),
-                    new SharedPorts(new StreamAdmission(isEmbedded)),
+                    new SharedPorts(new StreamGate(isEmbedded)),
                     new ConcurrentHashMap<>(),
                     clocks);
         }
@@ -165,11 +168,7 @@ public final class DriverHandle implements AutoCloseable {
      * @param endpoint the node's {@code host:port}, which becomes part of the name of the directory
      */
     public static DriverHandle forNode(DriverConfig config, int nodeId, String endpoint) {
-        String user = user();
-        if (!config.external()) {
-            removeStaleDirectories(user);
-        }
-        return open(config, DriverDirectory.nodeName(user, nodeId, endpoint, processId()), Clocks.SYSTEM);
+        return open(config, DriverDirectory.nodeName(user(), nodeId, endpoint, processId()), Clocks.SYSTEM);
     }
 
     /**
@@ -182,11 +181,7 @@ public final class DriverHandle implements AutoCloseable {
         if (host != null) {
             return host.openLocalClient(config);
         }
-        String user = user();
-        if (!config.external()) {
-            removeStaleDirectories(user);
-        }
-        return open(config, DriverDirectory.clientName(user, instanceId, processId()), Clocks.SYSTEM);
+        return open(config, DriverDirectory.clientName(user(), instanceId, processId()), Clocks.SYSTEM);
     }
 
     /** Connects a client in this process. Its polling thread runs its conductor, in {@link #doWork}. */
@@ -207,9 +202,9 @@ public final class DriverHandle implements AutoCloseable {
         return ProcessHandle.current().pid();
     }
 
-    private static void removeStaleDirectories(String user) {
+    private static void removeStaleDirectories() {
         for (Path parent : PARENT_DIRS) {
-            int removed = Files.isDirectory(parent) ? DriverDirectory.removeStale(parent, user) : 0;
+            int removed = Files.isDirectory(parent) ? DriverDirectory.removeStale(parent, user()) : 0;
             if (removed > 0) {
                 LOG.info("Removed stale driver directories: count={} parent={}", removed, parent);
             }
@@ -235,6 +230,7 @@ public final class DriverHandle implements AutoCloseable {
                     IdleStrategies.of(config, null),
                     hooks);
         }
+        removeStaleDirectories();
         Path directory = config.directory();
         if (directory == null) {
             directory = DriverDirectory.choose(SHARED_MEMORY, TEMP_DIR, name, config.requiredSpaceBytes());
@@ -295,7 +291,7 @@ public final class DriverHandle implements AutoCloseable {
 
     private static MediaDriver launch(DriverConfig config, Path directory, IdleStrategies idleStrategies, Hooks hooks) {
         DriverEndpoints endpoints = idleStrategies.endpoints();
-        MediaDriver.Context context = configureBuffers(new MediaDriver.Context(), config.socketBufferLength())
+        MediaDriver.Context context = configureBuffers(new MediaDriver.Context())
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
                 .warnIfDirectoryExists(false)
@@ -343,10 +339,10 @@ public final class DriverHandle implements AutoCloseable {
     /**
      * Sets the socket buffer lengths, capped by the operating system's limits, and a receiver window that fits them.
      */
-    public static MediaDriver.Context configureBuffers(MediaDriver.Context context, int requestedLength) {
-        int receiveLength = socketBufferLength(RMEM_MAX, requestedLength);
+    public static MediaDriver.Context configureBuffers(MediaDriver.Context context) {
+        int receiveLength = socketBufferLength(RMEM_MAX, SOCKET_BUFFER_LENGTH);
         return context.socketRcvbufLength(receiveLength)
-                .socketSndbufLength(socketBufferLength(WMEM_MAX, requestedLength))
+                .socketSndbufLength(socketBufferLength(WMEM_MAX, SOCKET_BUFFER_LENGTH))
                 .initialWindowLength(Math.min(MAX_WINDOW_LENGTH, receiveLength / 2));
     }
 

@@ -23,13 +23,13 @@ import org.agrona.concurrent.status.AtomicCounter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A receive socket that applies {@link StreamAdmission}, and passes the control frames of response streams to the
+ * A receive socket that applies {@link StreamGate}, and passes the control frames of response streams to the
  * {@link ResponseEndpoint} that shares its port. Called by the driver's receiver.
  */
 class ListeningEndpoint extends ReceiveChannelEndpoint implements SocketDrain.Source {
     private static final int MALFORMED = -1;
 
-    private final StreamAdmission admission;
+    private final StreamGate gate;
     private final SharedPorts.Port port;
     private final NanoClock cachedClock;
     private final SocketDrain drain = new SocketDrain();
@@ -42,7 +42,7 @@ class ListeningEndpoint extends ReceiveChannelEndpoint implements SocketDrain.So
             AtomicCounter statusIndicator,
             MediaDriver.Context context) {
         super(channel, dispatcher, statusIndicator, context);
-        this.admission = ports.admission();
+        this.gate = ports.gate();
         this.port = ports.at(channel.remoteData());
         this.cachedClock = context.receiverCachedNanoClock();
     }
@@ -110,7 +110,7 @@ class ListeningEndpoint extends ReceiveChannelEndpoint implements SocketDrain.So
     @Override
     public void onSetupMessage(
             SetupFlyweight setup, UnsafeBuffer frame, int length, InetSocketAddress source, int transportIndex) {
-        Refusal refusal = admission.onSetup(setup, source, cachedClock.nanoTime());
+        Refusal refusal = gate.onSetup(setup, source, cachedClock.nanoTime());
         if (refusal == null) {
             super.onSetupMessage(setup, frame, length, source, transportIndex);
         } else if (refusal != Refusal.BUSY && refusal != Refusal.NOT_A_MEMBER) {
@@ -126,7 +126,7 @@ class ListeningEndpoint extends ReceiveChannelEndpoint implements SocketDrain.So
         if (termBytes == MALFORMED) {
             return 0;
         }
-        Refusal refusal = admission.onFrame(data.streamId(), data.sessionId(), length, cachedClock.nanoTime());
+        Refusal refusal = gate.onFrame(data.streamId(), data.sessionId(), length, cachedClock.nanoTime());
         if (refusal != null) {
             refuse(source, data.sessionId(), data.streamId(), data.termId(), data.termOffset(), refusal);
             if (!DataHeaderFlyweight.isHeartbeat(frame, length) || !DataHeaderFlyweight.isEndOfStream(frame)) {
@@ -135,7 +135,7 @@ class ListeningEndpoint extends ReceiveChannelEndpoint implements SocketDrain.So
             // The end of a stream frees its image early. It is marked as revoked because refused frames left gaps.
             data.flags(DataHeaderFlyweight.BEGIN_END_EOS_AND_REVOKED_FLAGS);
         }
-        return termBytes == 0 || admission.tryInsert(data, termBytes)
+        return termBytes == 0 || gate.tryInsert(data, termBytes)
                 ? super.onDataPacket(data, frame, length, source, transportIndex)
                 : 0;
     }
@@ -187,7 +187,7 @@ class ListeningEndpoint extends ReceiveChannelEndpoint implements SocketDrain.So
             int termOffset,
             int window,
             short flags) {
-        if (admission.trySend(streamId, sessionId, StatusMessageFlyweight.HEADER_LENGTH)) {
+        if (gate.trySend(streamId, sessionId, StatusMessageFlyweight.HEADER_LENGTH)) {
             super.sendStatusMessage(senders, sessionId, streamId, termId, termOffset, window, flags);
         }
     }
@@ -196,14 +196,14 @@ class ListeningEndpoint extends ReceiveChannelEndpoint implements SocketDrain.So
     @HotPath
     public void sendNakMessage(
             ImageConnection[] senders, int sessionId, int streamId, int termId, int termOffset, int length) {
-        if (admission.trySend(streamId, sessionId, NakFlyweight.HEADER_LENGTH)) {
+        if (gate.trySend(streamId, sessionId, NakFlyweight.HEADER_LENGTH)) {
             super.sendNakMessage(senders, sessionId, streamId, termId, termOffset, length);
         }
     }
 
     @Override
     public void sendResponseSetup(ImageConnection[] senders, int sessionId, int streamId, int responseSessionId) {
-        if (admission.trySend(streamId, sessionId, ResponseSetupFlyweight.HEADER_LENGTH)) {
+        if (gate.trySend(streamId, sessionId, ResponseSetupFlyweight.HEADER_LENGTH)) {
             super.sendResponseSetup(senders, sessionId, streamId, responseSessionId);
         }
     }

@@ -31,15 +31,15 @@ public final class SharedPorts {
     }
 
     private final Map<InetSocketAddress, Port> ports = new ConcurrentHashMap<>();
-    private final StreamAdmission admission;
+    private final StreamGate gate;
 
-    SharedPorts(StreamAdmission admission) {
-        this.admission = admission;
+    SharedPorts(StreamGate gate) {
+        this.gate = gate;
     }
 
-    /** Returns the admission control that all receive sockets apply. */
-    public StreamAdmission admission() {
-        return admission;
+    /** Returns the gate that all receive sockets apply. */
+    public StreamGate gate() {
+        return gate;
     }
 
     Port at(InetSocketAddress address) {

@@ -1,8 +1,8 @@
 package io.grape.transport.tls;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.PrivateFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;

@@ -51,8 +51,7 @@ class CongestionMeasurement {
     }
 
     private static BulkTransfer.Result run(Link link, Consumer<MediaDriver.Context> strategy) throws IOException {
-        MediaDriver.Context context = DriverHandle.configureBuffers(
-                        new MediaDriver.Context(), DriverConfig.DEFAULT_SOCKET_BUFFER_LENGTH)
+        MediaDriver.Context context = DriverHandle.configureBuffers(new MediaDriver.Context())
                 .aeronDirectoryName(CommonContext.generateRandomDirName())
                 .dirDeleteOnShutdown(true)
                 .threadingMode(ThreadingMode.INVOKER);

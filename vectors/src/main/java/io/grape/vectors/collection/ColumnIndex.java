@@ -3,12 +3,13 @@ package io.grape.vectors.collection;
 import io.grape.platform.HotPath;
 import io.grape.vectors.GraphIndexer;
 import io.grape.vectors.PointStore;
+import io.grape.vectors.graph.GraphCounter;
 import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.query.RowPosition;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.RowPosition;
+import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.DenseVectors;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -132,7 +133,7 @@ final class ColumnIndex {
 
     long remappedNodes() {
         GraphIndexer graphIndexer = indexer;
-        return graphIndexer == null ? 0 : graphIndexer.counters().remappedNodes();
+        return graphIndexer == null ? 0 : graphIndexer.counters().get(GraphCounter.REMAPPED_NODES);
     }
 
     /** Returns the size of the vectors waiting to be indexed; see {@link #backlogRows}. */
@@ -185,16 +186,7 @@ final class ColumnIndex {
         return state;
     }
 
-    long graphNodes() {
-        GraphIndexer graphIndexer = indexer;
-        return graphIndexer == null ? 0 : graphIndexer.nodeCount();
-    }
-
-    /**
-     * Requests an asynchronous graph checkpoint, for callers that checkpoint the points through
-     * {@link PointStore#captureManifest}. The two checkpoints need not match: recovery indexes missing rows and drops
-     * surplus nodes.
-     */
+    /** See {@link VectorCollection#requestIndexCheckpoint}. */
     void requestIndexCheckpoint() {
         checkpointRequested = true;
     }

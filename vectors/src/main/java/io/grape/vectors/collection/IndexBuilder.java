@@ -4,6 +4,7 @@ import io.grape.vectors.GraphIndexer;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.Arrays;
+import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.Agent;
 
 /**
@@ -68,9 +69,7 @@ public final class IndexBuilder implements Agent {
     }
 
     private synchronized void addIndex(ColumnIndex index) {
-        ColumnIndex[] updated = Arrays.copyOf(indexes, indexes.length + 1);
-        updated[updated.length - 1] = index;
-        indexes = updated;
+        indexes = ArrayUtil.add(indexes, index);
     }
 
     private synchronized void remove(ColumnIndex index) {

@@ -30,11 +30,6 @@ public record IndexConfig(boolean enabled, int minRows, long maxUnindexedBytes, 
         }
     }
 
-    /** Returns the default settings. */
-    public static IndexConfig defaults() {
-        return new IndexConfig(true, DEFAULT_MIN_ROWS, DEFAULT_MAX_UNINDEXED_BYTES, GraphConfig::of);
-    }
-
     /** Returns settings that disable the graph index. */
     public static IndexConfig disabled() {
         return new IndexConfig(false, 1, 1, GraphConfig::of);

@@ -6,9 +6,6 @@ package io.grape.vectors.collection;
  */
 @FunctionalInterface
 public interface IndexingPolicy {
-    /** Never defers indexing. */
-    IndexingPolicy IMMEDIATE = (unindexedBytes, maxUnindexedBytes) -> true;
-
     /**
      * Returns whether a collection's rows may be indexed now.
      *

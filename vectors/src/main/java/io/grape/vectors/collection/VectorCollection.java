@@ -171,11 +171,6 @@ public final class VectorCollection implements AutoCloseable {
                 .orElse(IndexState.OFF);
     }
 
-    /** Returns the number of nodes in the graphs. */
-    public long graphNodes() {
-        return sum(ColumnIndex::graphNodes);
-    }
-
     /**
      * Requests an asynchronous graph checkpoint, for callers that checkpoint the points through
      * {@link PointStore#captureManifest}. The two checkpoints need not match: recovery indexes missing rows and drops

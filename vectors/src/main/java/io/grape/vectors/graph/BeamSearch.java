@@ -2,7 +2,7 @@ package io.grape.vectors.graph;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.WorkMeter;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 
@@ -76,6 +76,8 @@ final class BeamSearch {
     private boolean remote;
     private int unprunedBatches;
     private long scoredCount;
+
+    @SuppressWarnings("UnusedVariable") // the store keeps the JIT from eliminating the loads
     private long prefetchSink;
 
     BeamSearch(VectorGraph graph, NodeScorer scorer) {
@@ -531,10 +533,5 @@ final class BeamSearch {
     @HotPath
     long scoredCount() {
         return scoredCount;
-    }
-
-    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
-    long prefetchSink() {
-        return prefetchSink;
     }
 }

@@ -60,6 +60,8 @@ final class BinaryScorer {
     private float queryError;
     private float productScale;
     private float halfLevelSum;
+
+    @SuppressWarnings("UnusedVariable") // the store keeps the JIT from eliminating the loads
     private long prefetchSink;
 
     BinaryScorer(NodeLayout layout, Arena arena) {
@@ -183,10 +185,5 @@ final class BinaryScorer {
                             - errorMargin * AddressSpace.ALL.get(FLOAT, factorAddress + 4);
         }
         return bounds;
-    }
-
-    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
-    long prefetchSink() {
-        return prefetchSink;
     }
 }

@@ -1,7 +1,7 @@
 package io.grape.vectors.graph;
 
+import io.grape.platform.Checksums;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * Computes CRC32C checksums of the quantized codes, in chunks of up to {@value #MAX_CHUNK_NODES} nodes. A code is
@@ -60,10 +60,8 @@ final class CodeChecksums {
     }
 
     private int crc(int first, int count) {
-        CRC32C crc = new CRC32C();
-        crc.update(nodes.mappingsAcquire()[nodes.fileIndex(first)]
+        return Checksums.of(nodes.mappingsAcquire()[nodes.fileIndex(first)]
                 .asSlice(nodes.codeOffset(first), (long) count * nodes.layout().codeStride())
                 .asByteBuffer());
-        return (int) crc.getValue();
     }
 }

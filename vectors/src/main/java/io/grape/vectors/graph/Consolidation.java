@@ -162,7 +162,7 @@ final class Consolidation {
                     graph.addRemoved(1);
                 }
             }
-            graph.counters().addMaintained(count);
+            graph.counters().add(GraphCounter.MAINTAINED_NODES, count);
         } finally {
             synchronized (this) {
                 runningSteps--;

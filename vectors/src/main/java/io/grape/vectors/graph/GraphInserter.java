@@ -2,7 +2,7 @@ package io.grape.vectors.graph;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.WorkMeter;
 import java.lang.foreign.MemorySegment;
 
 /**
@@ -129,7 +129,7 @@ public final class GraphInserter implements AutoCloseable {
 
     @HotPath
     private void insert(int node, long sequence) {
-        graph.counters().addInsertion();
+        graph.counters().increment(GraphCounter.INSERTIONS);
         writeCode(node);
         selectNeighbors(node, sequence, efConstruction);
         growthSample = DistanceGrowth.sample(search.beam());
@@ -201,7 +201,7 @@ public final class GraphInserter implements AutoCloseable {
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
             int neighbor = nodes.neighbor(AddressSpace.ALL, links, slot);
             if (neighbor >= 0 && hasNewerNeighbors(neighbor, newest)) {
-                graph.counters().addRefresh();
+                graph.counters().increment(GraphCounter.REFRESHES);
                 setQuery(node);
                 // The neighbors of an outlier are hubs, which a narrow search finds.
                 relink(node, sequence, Math.max(MAX_DEGREE, efConstruction / 3));
@@ -265,7 +265,7 @@ public final class GraphInserter implements AutoCloseable {
      * @param sequence sequence number at which deletions are evaluated
      */
     void reinsert(int node, long sequence) {
-        graph.counters().addInsertion();
+        graph.counters().increment(GraphCounter.INSERTIONS);
         // The code is missing if the row was skipped as deleted but is live in the recovered state.
         writeCode(node);
         relink(node, sequence, efConstruction);
@@ -387,7 +387,7 @@ public final class GraphInserter implements AutoCloseable {
             }
         }
         if (nodes.inDegree(node) == 0) {
-            graph.counters().addInsertion();
+            graph.counters().increment(GraphCounter.INSERTIONS);
             setQuery(node);
             selectNeighbors(node, sequence, efConstruction);
             writer.ensureIncomingEdge(node, selector);

@@ -92,7 +92,7 @@ public final class GraphMaintenance {
         }
         graph.addInserted(connected);
         int verifiedCount = cursor - from;
-        graph.counters().addMaintained(verifiedCount);
+        graph.counters().add(GraphCounter.MAINTAINED_NODES, verifiedCount);
         if (cursor == end) {
             cursor = 0;
             graph.entries().regroup(nodes, rows);

@@ -1,5 +1,6 @@
 package io.grape.vectors.graph;
 
+import io.grape.platform.Checksums;
 import io.grape.platform.file.DurableFile;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
@@ -9,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /**
  * Checkpoint metadata of a graph: its indexing progress and the parameters that codes and searches depend on.
@@ -111,8 +111,7 @@ record GraphManifest(
         bytes.putLong(progress.sequence());
         bytes.asFloatBuffer().put(centroid);
         bytes.asIntBuffer().position(centroid.length).put(entries).put(checksums);
-        int crcOffset = length - Integer.BYTES;
-        bytes.putInt(crcOffset, crc(bytes.array(), crcOffset)).rewind();
+        Checksums.putTrailer(bytes).rewind();
         try {
             DurableFile.replace(directory, FILE_NAME, bytes);
         } catch (IOException e) {
@@ -134,8 +133,7 @@ record GraphManifest(
             throw new VectorsException(
                     Reason.CORRUPT_FILE, "file " + path + " is truncated or is not a graph manifest");
         }
-        int crcOffset = content.length - Integer.BYTES;
-        if (bytes.getInt(crcOffset) != crc(content, crcOffset)) {
+        if (!Checksums.hasValidTrailer(bytes)) {
             throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is corrupt: checksum mismatch");
         }
         if (bytes.getInt(8) != FORMAT_VERSION) {
@@ -158,7 +156,7 @@ record GraphManifest(
         int[] checksums = new int[CodeChecksums.chunkCount(bytes.getInt(20), config.nodesPerFile())];
         if (entries.length > EntryPoints.CAPACITY
                 || FIXED_BYTES + Integer.BYTES * ((long) centroid.length + entries.length + checksums.length)
-                        != crcOffset) {
+                        != content.length - Integer.BYTES) {
             throw new VectorsException(
                     Reason.CORRUPT_FILE,
                     "file " + path + " is corrupt: length " + content.length + " does not match its header");
@@ -169,11 +167,5 @@ record GraphManifest(
         Growth growth = new Growth(bytes.getDouble(64), bytes.getLong(72));
         Progress progress = new Progress(bytes.getInt(20), bytes.getLong(40), bytes.getLong(80));
         return new GraphManifest(config, progress, fingerprints, growth, centroid, entries);
-    }
-
-    private static int crc(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 }

@@ -93,7 +93,7 @@ public final class GraphRemap implements AutoCloseable {
                 case CHECK -> checkReachability();
                 default -> visitRows();
             }
-            target.counters().addMaintained(Consolidation.NODES_PER_STEP);
+            target.counters().add(GraphCounter.MAINTAINED_NODES, Consolidation.NODES_PER_STEP);
         }
         return steps;
     }
@@ -151,7 +151,7 @@ public final class GraphRemap implements AutoCloseable {
             phase = Phase.CHECK;
         } else if (phase == Phase.ANCHOR) {
             target.publishRemapped(end, sequence, entries, requireNonNull(check), source);
-            target.counters().addRemapped(survivors);
+            target.counters().add(GraphCounter.REMAPPED_NODES, survivors);
             phase = Phase.DONE;
         } else if (isWorthwhile(survivors)) {
             check = new ReachabilityCheck(nodes, rows, entries, end, arena);

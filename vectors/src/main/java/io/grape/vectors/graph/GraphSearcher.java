@@ -3,7 +3,7 @@ package io.grape.vectors.graph;
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.WorkMeter;
 import java.util.Arrays;
 import java.util.BitSet;
 

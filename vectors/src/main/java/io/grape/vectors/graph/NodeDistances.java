@@ -35,6 +35,8 @@ final class NodeDistances {
 
     private Member[] members = {};
     private int count;
+
+    @SuppressWarnings("UnusedVariable") // the store keeps the JIT from eliminating the loads
     private long prefetchSink;
 
     /** Values of a node that would cost as much to look up as a distance does to compute. */
@@ -146,10 +148,5 @@ final class NodeDistances {
     @HotPath
     private int dot(long first, long second) {
         return Kernels.int4Pair(first, second, mask.address(), (int) mask.byteSize());
-    }
-
-    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
-    long prefetchSink() {
-        return prefetchSink;
     }
 }

@@ -1,12 +1,12 @@
 package io.grape.vectors.graph;
 
+import io.grape.platform.Checksums;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /**
  * Writes and validates the 64-byte header of a node file.
@@ -71,9 +71,7 @@ final class NodeFileHeader {
     }
 
     private static int crc(MemorySegment file) {
-        CRC32C crc = new CRC32C();
-        crc.update(file.asSlice(0, CRC_OFFSET).toArray(ValueLayout.JAVA_BYTE));
-        return (int) crc.getValue();
+        return Checksums.of(file.asSlice(0, CRC_OFFSET).toArray(ValueLayout.JAVA_BYTE));
     }
 
     private static void expect(Path path, String field, long expected, long actual, Reason reason) {

@@ -25,6 +25,8 @@ final class NodeScorer implements AutoCloseable {
     private final MemorySegment query;
     private final float[] vector;
     private final long[] addresses = new long[NodeLayout.MAX_DEGREE];
+
+    @SuppressWarnings("UnusedVariable") // the store keeps the JIT from eliminating the loads
     private long prefetchSink;
 
     NodeScorer(NodeFiles nodes, RowVectors rows, boolean innerProduct) {
@@ -94,11 +96,6 @@ final class NodeScorer implements AutoCloseable {
                     ? -space.dot(query.address(), addresses[i])
                     : space.distanceFrom(query.address(), 1, addresses[i], space.scale(nodes[i]));
         }
-    }
-
-    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
-    long prefetchSink() {
-        return prefetchSink;
     }
 
     @Override

@@ -57,6 +57,8 @@ final class QuantizedScorer {
     private float querySquaredNorm;
     private float step;
     private float zeroPointCorrection;
+
+    @SuppressWarnings("UnusedVariable") // the store keeps the JIT from eliminating the loads
     private long prefetchSink;
 
     QuantizedScorer(NodeFiles nodes, Arena arena, boolean innerProduct) {
@@ -216,10 +218,5 @@ final class QuantizedScorer {
     @HotPath
     private double variance(double factor, float squaredNorm) {
         return innerProduct ? factor / squaredNorm : 4 * factor * squaredNorm;
-    }
-
-    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
-    long prefetchSink() {
-        return prefetchSink + binaryScorer.prefetchSink();
     }
 }

@@ -42,6 +42,8 @@ final class ReachabilityCheck {
     private int isolatedCount;
     private int queued;
     private int connectedCount;
+
+    @SuppressWarnings("UnusedVariable") // the store keeps the JIT from eliminating the loads
     private int prefetchSink;
 
     /**
@@ -194,10 +196,5 @@ final class ReachabilityCheck {
             }
         }
         return count == 0 ? UnreachableNodes.NONE : new UnreachableNodes(Arrays.copyOf(unreachable, count), bits);
-    }
-
-    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
-    int prefetchSink() {
-        return prefetchSink;
     }
 }

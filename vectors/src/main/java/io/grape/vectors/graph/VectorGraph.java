@@ -2,6 +2,7 @@ package io.grape.vectors.graph;
 
 import static java.util.Objects.requireNonNull;
 
+import io.grape.platform.Counters;
 import io.grape.platform.HotPath;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
@@ -47,7 +48,7 @@ public final class VectorGraph implements AutoCloseable {
     private final Object checkpointLock = new Object();
     private final DirtyMarker dirtyMarker;
     private final Consolidation consolidation;
-    private final GraphCounters counters = new GraphCounters();
+    private final Counters<GraphCounter> counters = new Counters<>(GraphCounter.class);
     private float[] centroid = {};
     private volatile @Nullable QuantizationTransform transform;
     private volatile int claimed;
@@ -452,7 +453,7 @@ public final class VectorGraph implements AutoCloseable {
     }
 
     /** Returns the work done since the graph was opened. */
-    public GraphCounters counters() {
+    public Counters<GraphCounter> counters() {
         return counters;
     }
 

@@ -310,7 +310,7 @@ public final class Row {
 
     /** Returns the components of a dense vector, or an empty array if there is none. */
     public float[] dense(Column column) {
-        return has(column.id()) ? multi(column)[0] : new float[0];
+        return has(column.id()) ? vectorAt(column, offset(column.id())) : new float[0];
     }
 
     /** Writes a dense vector, which must exist, as little-endian float32 values. */
@@ -328,22 +328,30 @@ public final class Row {
 
     /** Returns the vectors of a multi-vector, or an empty array if there is none. */
     public float[][] multi(Column column) {
-        float[][] vectors = new float[length(column.id()) / column.vectorBytes()][column.dimension()];
-        int position = offset(column.id());
-        for (float[] vector : vectors) {
-            for (int i = 0; i < vector.length; i++) {
-                vector[i] = component(column.datatype(), position, i);
-            }
-            position += column.vectorBytes();
-        }
+        float[][] vectors = new float[length(column.id()) / column.vectorBytes()][];
+        int start = offset(column.id());
+        Arrays.setAll(vectors, i -> vectorAt(column, start + i * column.vectorBytes()));
         return vectors;
     }
 
+    private float[] vectorAt(Column column, int start) {
+        float[] vector = new float[column.dimension()];
+        if (column.datatype() == Datatype.FLOAT32) {
+            ByteBuffer.wrap(bytes, start, column.vectorBytes())
+                    .order(ORDER)
+                    .asFloatBuffer()
+                    .get(vector);
+            return vector;
+        }
+        for (int i = 0; i < vector.length; i++) {
+            vector[i] = component(column.datatype(), start, i);
+        }
+        return vector;
+    }
+
+    /** Converts a component that is stored as uint8 or float16. */
     @HotPath
     private float component(Datatype datatype, int start, int i) {
-        if (datatype == Datatype.FLOAT32) {
-            return floatAt(start + i * Float.BYTES);
-        }
         return datatype == Datatype.UINT8
                 ? Byte.toUnsignedInt(bytes[start + i])
                 : Float.float16ToFloat((short) SHORTS.get(bytes, start + i * Short.BYTES));

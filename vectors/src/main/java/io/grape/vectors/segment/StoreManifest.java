@@ -1,20 +1,17 @@
 package io.grape.vectors.segment;
 
-import io.grape.platform.file.DurableFile;
+import io.grape.platform.Checksums;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Datatype;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * Checkpoint metadata of a store, sufficient to roll every file back to the checkpoint.
@@ -108,40 +105,10 @@ public record StoreManifest(
     private static final int FIXED_BYTES = 96;
     private static final int COLUMN_BYTES = 31;
     private static final long MAGIC = 0x4E414D4550415247L; // "GRAPEMAN"
-    private static final String FILE_NAME = "manifest";
 
     /** Returns the number of live points. */
     public long liveCount() {
         return (long) counts.rows() - counts.deletions();
-    }
-
-    /** Returns the sum of the digests of the live points. */
-    public long stateHash() {
-        return pointHash + columns.stream().mapToLong(ColumnState::hash).sum();
-    }
-
-    /** Returns whether the directory contains a manifest. */
-    public static boolean exists(Path directory) {
-        return Files.exists(directory.resolve(FILE_NAME));
-    }
-
-    /**
-     * Reads the manifest in a directory, or writes one for an empty store if there is none.
-     *
-     * @param sizes file sizes for a new store
-     * @throws VectorsException with {@code CORRUPT_FILE} (also if there are segments but no manifest),
-     *     {@code UNSUPPORTED_VERSION} or {@code IO_FAILED}
-     */
-    public static StoreManifest readOrCreate(Path directory, Sizes sizes, List<Column> columns) {
-        if (exists(directory)) {
-            return read(directory);
-        }
-        if (Files.exists(directory.resolve("rows-0"))) {
-            throw new VectorsException(Reason.CORRUPT_FILE, "directory " + directory + " has segments but no manifest");
-        }
-        StoreManifest empty = empty(sizes, columns, 0);
-        empty.write(directory);
-        return empty;
     }
 
     /** Returns the manifest of an empty store with the given oldest readable sequence number. */
@@ -169,32 +136,7 @@ public record StoreManifest(
                     .put((byte) column.datatype().ordinal());
             bytes.putInt(state.firstRow()).putLong(state.hash()).putLong(state.liveBlobWords());
         }
-        bytes.putInt(crc(bytes.array(), bytes.position()));
-        return bytes.array();
-    }
-
-    /**
-     * Atomically and durably replaces the manifest in a directory.
-     *
-     * @throws VectorsException with {@code IO_FAILED} if the write fails
-     */
-    public void write(Path directory) {
-        ByteBuffer bytes = ByteBuffer.wrap(encode());
-        try {
-            DurableFile.replace(directory, FILE_NAME, bytes);
-        } catch (IOException e) {
-            throw new VectorsException(Reason.IO_FAILED, "cannot write " + directory.resolve(FILE_NAME), e);
-        }
-    }
-
-    /**
-     * Reads the manifest in a directory.
-     *
-     * @throws VectorsException with {@code CORRUPT_FILE} or {@code UNSUPPORTED_VERSION}
-     */
-    public static StoreManifest read(Path directory) {
-        Path path = directory.resolve(FILE_NAME);
-        return decode(DiskReads.readAllBytes(path), path);
+        return Checksums.putTrailer(bytes).array();
     }
 
     /**
@@ -208,8 +150,7 @@ public record StoreManifest(
         if (content.length < PREFIX_BYTES + Integer.BYTES || bytes.getLong(0) != MAGIC) {
             throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is truncated or is not a manifest");
         }
-        int crcOffset = content.length - Integer.BYTES;
-        if (bytes.getInt(crcOffset) != crc(content, crcOffset)) {
+        if (!Checksums.hasValidTrailer(bytes)) {
             throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is corrupt: checksum mismatch");
         }
         int version = bytes.getInt(8);
@@ -220,7 +161,8 @@ public record StoreManifest(
                             + "; export the data with the Grape version that wrote it, and import it into a new directory");
         }
         try {
-            return readFields(bytes.position(PREFIX_BYTES).limit(crcOffset)).validated();
+            return readFields(bytes.position(PREFIX_BYTES).limit(content.length - Integer.BYTES))
+                    .validated();
         } catch (BufferUnderflowException | IndexOutOfBoundsException | VectorsException e) {
             throw new VectorsException(
                     Reason.CORRUPT_FILE, "file " + path + " has a valid checksum but inconsistent values: " + e, e);
@@ -269,11 +211,5 @@ public record StoreManifest(
         if (value < 0 || value > max) {
             throw new VectorsException(Reason.CORRUPT_FILE, name + " " + value + " is not between 0 and " + max);
         }
-    }
-
-    private static int crc(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 }

@@ -6,7 +6,7 @@ import io.grape.platform.HotPath;
 import io.grape.vectors.graph.GraphSearcher;
 import io.grape.vectors.kernel.FastScan;
 import io.grape.vectors.kernel.Kernels;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.WorkMeter;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 

@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.StoreCompaction;
+import io.grape.vectors.TestStores;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
@@ -28,10 +29,10 @@ class IndexBuilderTest {
     void compactedCopyCatchesUpWhileWritesKeepTheBuilderBusy(@TempDir Path directory) {
         Column column = Column.dense(0, DIMENSION, Metric.EUCLIDEAN);
         Random random = new Random(62);
-        IndexBuilder builder = new IndexBuilder(IndexingPolicy.IMMEDIATE);
+        IndexBuilder builder = new IndexBuilder(TestStores.IMMEDIATE);
         try (VectorCollection source = VectorCollection.of(
-                PointStore.open(PointStoreConfig.of(directory.resolve("old"), List.of(column), 1L << 30)),
-                IndexConfig.defaults())) {
+                TestStores.open(PointStoreConfig.of(directory.resolve("old"), List.of(column), 1L << 30)),
+                TestStores.DEFAULT_INDEX)) {
             builder.add(source);
             append(source.points(), column, 2_100, random);
             source.buildWork(2_000);
@@ -39,7 +40,7 @@ class IndexBuilderTest {
                     PointStoreConfig.of(directory.resolve("new"), List.of(), 1L << 30),
                     StoreCompaction.targetManifest(source.points()),
                     Runnable::run);
-            try (VectorCollection target = VectorCollection.of(copy, IndexConfig.defaults())) {
+            try (VectorCollection target = VectorCollection.of(copy, TestStores.DEFAULT_INDEX)) {
                 StoreCompaction compaction = new StoreCompaction(source.points(), copy, false);
                 builder.add(target);
                 for (int cycle = 0; cycle < 1_000; cycle++) {
@@ -68,10 +69,10 @@ class IndexBuilderTest {
     void idleCyclesDoNotAllocateBeforeJitCompilation(@TempDir Path directory) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (VectorCollection points = VectorCollection.of(
-                PointStore.open(PointStoreConfig.of(
+                TestStores.open(PointStoreConfig.of(
                         directory, List.of(Column.dense(0, DIMENSION, Metric.EUCLIDEAN)), 1L << 30)),
-                IndexConfig.defaults())) {
-            IndexBuilder builder = new IndexBuilder(IndexingPolicy.IMMEDIATE);
+                TestStores.DEFAULT_INDEX)) {
+            IndexBuilder builder = new IndexBuilder(TestStores.IMMEDIATE);
             IndexWorker worker = builder.newWorker(2);
             builder.add(points);
             long minAllocatedBytes = Long.MAX_VALUE;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.TestStores;
 import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Column;
@@ -24,7 +25,7 @@ class CentroidTest {
     void centroidIsTheMeanOfTheFirstPointsEvenIfManyKeysPrecedeThem(@TempDir Path directory) {
         var config = PointStoreConfig.of(directory, List.of(VECTOR, Column.KEYED_ID, Column.SHARD_KEY), 64 << 20);
         try (var collection =
-                VectorCollection.of(PointStore.open(config), new IndexConfig(true, 20, 1 << 20, _ -> GRAPH))) {
+                VectorCollection.of(TestStores.open(config), new IndexConfig(true, 20, 1 << 20, _ -> GRAPH))) {
             PointStore store = collection.points();
             for (int key = 1; key <= 100; key++) {
                 store.put(new Row().reset(key * FIRST_KEY, 0, 1).putOpaque(Column.SHARD_KEY, new byte[8]));

@@ -3,7 +3,7 @@ package io.grape.vectors.graph;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.kernel.ForcedKernels;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.WorkMeter;
 import io.grape.vectors.segment.DiskBudget;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -31,9 +31,9 @@ class VectorReadsTest {
                 GraphSearcher searcher = new GraphSearcher(graph)) {
             IntStream.range(0, ROWS - 20).forEach(_ -> inserter.insertNext());
             rows.read.clear();
-            long earlierRefreshes = graph.counters().refreshes();
+            long earlierRefreshes = graph.counters().get(GraphCounter.REFRESHES);
             IntStream.range(0, 20).forEach(_ -> inserter.insertNext());
-            int refreshes = (int) (graph.counters().refreshes() - earlierRefreshes);
+            int refreshes = (int) (graph.counters().get(GraphCounter.REFRESHES) - earlierRefreshes);
             assertThat(refreshes).isLessThan(4);
             assertThat(rows.read).hasSize(20 + refreshes);
 

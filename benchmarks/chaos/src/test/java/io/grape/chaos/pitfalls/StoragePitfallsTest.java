@@ -5,20 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
-import io.grape.codecs.FaultException;
-import io.grape.codecs.FaultException.Severity;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.TimeAdvanceEncoder;
+import io.grape.common.FaultException;
+import io.grape.common.FaultException.Severity;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
+import io.grape.raft.journal.JournalCounter;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.simulation.world.VirtualDisk;
@@ -113,7 +114,7 @@ class StoragePitfallsTest {
             journal.sync();
             journal.maintain();
         }
-        assertThat(journal.counters().recycledSegments()).isGreaterThan(10);
+        assertThat(journal.counters().get(JournalCounter.RECYCLED_SEGMENTS)).isGreaterThan(10);
         disk.kill();
         GroupLog recovered = openJournal().group(1);
         assertThat(recovered.firstIndex()).isEqualTo(log.firstIndex());

@@ -1,17 +1,25 @@
 package io.grape.benchmarks.vectors.driver;
 
 import io.grape.benchmarks.vectors.data.FloatRows;
+import io.grape.platform.file.DurableFile;
 import io.grape.vectors.GraphIndexer;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
-import io.grape.vectors.query.Hits;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.search.Hits;
+import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.StoreView;
+import io.grape.vectors.segment.DiskReads;
+import io.grape.vectors.segment.StoreImage;
+import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -21,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class GrapeIndex implements Index {
     private static final int BATCH = 1_000;
     private static final long BUDGET_BYTES = 32L << 30;
+    private static final String MANIFEST = "manifest";
 
     private final Job job;
     private final Column column;
@@ -35,7 +44,12 @@ final class GrapeIndex implements Index {
         this.column = Column.dense(0, job.dimension(), job.metric());
         this.vector = new UnsafeBuffer(new byte[column.vectorBytes()]);
         Kernels.startProbe().join();
-        this.store = PointStore.open(PointStoreConfig.of(job.directory(), List.of(column), BUDGET_BYTES));
+        PointStoreConfig config = PointStoreConfig.of(job.directory(), List.of(column), BUDGET_BYTES);
+        Path manifest = job.directory().resolve(MANIFEST);
+        this.store = Files.exists(manifest)
+                ? PointStore.open(
+                        config, StoreManifest.decode(DiskReads.readAllBytes(manifest), manifest), Runnable::run)
+                : PointStore.create(config);
     }
 
     @Override
@@ -73,15 +87,20 @@ final class GrapeIndex implements Index {
             throw new IOException(
                     "indexing stalled: " + primary.backlog() + " of " + job.rows() + " rows are not indexed");
         }
-        store.checkpoint(1);
+        StoreManifest manifest = store.captureManifest(1);
+        new StoreImage(job.directory(), manifest).sync();
+        DurableFile.replace(job.directory(), MANIFEST, ByteBuffer.wrap(manifest.encode()));
+        primary.checkpoint();
     }
 
     private void upsertRows(FloatRows rows) {
         float[] row = new float[job.dimension()];
+        Row point = new Row();
         for (int i = 0; i < job.rows(); i++) {
             rows.read(i, row);
             encodeVector(row);
-            store.upsert(0, i, 1, vector, 0, vector, 0, 0);
+            store.put(point.reset(0, i, 1).putDense(column, vector, 0));
+            store.publishInBulk();
         }
     }
 
@@ -92,7 +111,7 @@ final class GrapeIndex implements Index {
     }
 
     private GraphIndexer createIndexer() {
-        GraphIndexer created = store.newIndexer(GraphConfig.of(job.dimension()));
+        GraphIndexer created = store.newIndexer(0, GraphConfig.of(job.dimension()));
         indexer = created;
         return created;
     }

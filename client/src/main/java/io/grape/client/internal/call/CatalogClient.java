@@ -214,6 +214,10 @@ public final class CatalogClient {
     }
 
     private Listing fetch(String name, boolean listsDropped) {
+        Listing local = listsDropped ? null : LocalRead.list(router, name);
+        if (local != null) {
+            return local;
+        }
         for (int attempt = 1; ; attempt++) {
             Listing listing =
                     router.await(router.request().listCollections(name, listsDropped), ReplyDecoder::collections);

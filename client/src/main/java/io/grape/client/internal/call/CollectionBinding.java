@@ -10,6 +10,7 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Bm25;
 import io.grape.model.ModelException;
+import io.grape.model.Point;
 import io.grape.model.Vector;
 import io.grape.model.json.RecordedBm25;
 import io.grape.model.key.ShardKey;
@@ -119,7 +120,7 @@ public final class CollectionBinding {
     }
 
     /**
-     * Starts a read. One that is a single plain message needs no thread, unless it has to be repeated.
+     * Starts a read. One that is a single stage needs no thread, unless its reply is large or it has to be repeated.
      *
      * @param onlyStage the only stage that {@code read} sends, or null if that is not known
      */
@@ -132,20 +133,19 @@ public final class CollectionBinding {
             Function<QueryCall, T> read) {
         long deadlineNs = System.nanoTime() + router.timeoutNs();
         QueryCall call = new QueryCall(router, cached, nameHash, options, deadlineNs);
-        var reply = onlyStage == null || options.heapListener() != null || call.isStrict()
-                ? null
-                : call.trySendPlain(List.of(onlyStage));
-        if (reply == null) {
+        if (onlyStage == null || options.heapListener() != null || call.isStrict()) {
             return threads.start(() -> read(router, options, read), router.timeoutNs());
         }
+        CompletableFuture<Boolean> reply = call.start(onlyStage);
         CompletableFuture<T> result = new CompletableFuture<>();
         result.whenComplete((value, failure) -> reply.cancel(false));
-        reply.whenComplete((results, failure) -> {
-            if (failure == null) {
-                AsyncReads.complete(result, () -> read.apply(call.withResults(results)));
-            } else if (failure instanceof GrapeException error
-                    && (mayHaveMoved(error) || PlainRead.isReplyTooLarge(error))) {
-                threads.resume(result, () -> read(router, options, read, deadlineNs), deadlineNs - System.nanoTime());
+        reply.whenComplete((isComplete, failure) -> {
+            if (failure == null && isComplete) {
+                AsyncReads.complete(result, () -> read.apply(call));
+            } else if (failure == null || (failure instanceof GrapeException error && mayHaveMoved(error))) {
+                QueryCall started = failure == null ? call : null;
+                threads.resume(
+                        result, () -> read(router, options, read, deadlineNs, started), deadlineNs - System.nanoTime());
             } else {
                 result.completeExceptionally(failure);
             }
@@ -155,14 +155,23 @@ public final class CollectionBinding {
 
     /** Runs a read on the calling thread. */
     public <T> T read(RequestRouter router, ReadOptions options, Function<QueryCall, T> read) {
-        return read(router, options, read, System.nanoTime() + router.timeoutNs());
+        return read(router, options, read, System.nanoTime() + router.timeoutNs(), null);
     }
 
-    private <T> T read(RequestRouter router, ReadOptions options, Function<QueryCall, T> read, long deadlineNs) {
+    /** @param started the first attempt, if it has already received a reply */
+    private <T> T read(
+            RequestRouter router,
+            ReadOptions options,
+            Function<QueryCall, T> read,
+            long deadlineNs,
+            @Nullable QueryCall started) {
         CollectionInfo used = cached;
         for (boolean isFirst = true; ; isFirst = false) {
             try {
-                return read.apply(new QueryCall(router, used, nameHash, options, deadlineNs));
+                return read.apply(
+                        isFirst && started != null
+                                ? started
+                                : new QueryCall(router, used, nameHash, options, deadlineNs));
             } catch (GrapeException failure) {
                 if (failure.code() == ErrorCode.STRICT_MODE_VIOLATION) {
                     used = withNewSchema(used, failure);
@@ -221,11 +230,13 @@ public final class CollectionBinding {
 
     /** Texts get their options from the cached schema, so a group must reject them if that is outdated. */
     private long requestHash(CollectionInfo used, List<Update> operations) {
-        boolean usesRecord = RecordedBm25.isAnyRecorded(used.schema())
-                && operations.stream()
-                        .flatMap(operation -> Updates.points(operation).stream())
-                        .flatMap(point -> point.vectors().values().stream())
-                        .anyMatch(Vector.Text.class::isInstance);
+        boolean hasText = false;
+        for (Update operation : operations) {
+            for (Point point : Updates.points(operation)) {
+                hasText = hasText || point.vectors().values().stream().anyMatch(Vector.Text.class::isInstance);
+            }
+        }
+        boolean usesRecord = hasText && RecordedBm25.isAnyRecorded(used.schema());
         return usesRecord ? nameHash ^ used.schema().version() : StrictMode.requestHash(nameHash, used.schema());
     }
 

@@ -3,16 +3,15 @@ package io.grape.client.internal.call;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Consistency;
 import io.grape.client.internal.routing.ClientRequest;
+import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.CollectionsReplyDecoder;
+import io.grape.codecs.sbe.CollectionsReplyDecoder.CollectionsDecoder;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.shards.ShardGroup;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
 
 /** Asks every replica how many vectors of a collection it has yet to index. Blocks; used once. */
 public final class IndexingBacklog {
@@ -49,7 +48,7 @@ public final class IndexingBacklog {
                 .toGroup(groupId)
                 .readAt(Consistency.LOCAL, nodeId);
         try {
-            return router.await(request, (buffer, offset, positions) -> decode(buffer, offset));
+            return router.await(request, ReplyDecoder.countOf(collection, CollectionsDecoder::unindexedVectors));
         } catch (GrapeException failure) {
             if (failure.code() == ErrorCode.TIMED_OUT) {
                 unreachableNodes.add(nodeId);
@@ -57,16 +56,5 @@ public final class IndexingBacklog {
             // A replica that cannot serve this read does not serve searches either.
             return 0;
         }
-    }
-
-    private long decode(DirectBuffer buffer, int offset) {
-        var reply = new CollectionsReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-        for (CollectionsReplyDecoder.CollectionsDecoder entry : reply.collections()) {
-            if (entry.collectionId() == collection.id()) {
-                return entry.unindexedVectors();
-            }
-            entry.skipDefinition();
-        }
-        return 0;
     }
 }

@@ -1,28 +1,18 @@
 package io.grape.client.internal.call;
 
 import io.grape.client.collection.CollectionInfo;
-import io.grape.client.collection.Consistency;
 import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.internal.routing.Splitter;
-import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
-import io.grape.model.Vector;
 import io.grape.model.key.ShardKey;
-import io.grape.model.key.ShardKeySelector;
-import io.grape.model.log.SearchFilters;
-import io.grape.model.query.PayloadSelector;
-import io.grape.model.query.Query;
-import io.grape.model.query.QueryRequest;
-import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
-import io.grape.model.stage.Stage;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
 import java.util.BitSet;
@@ -33,11 +23,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses between the two message families, from the request and the cached schema; see docs/design/transport.md#message-families.
+ * Chooses the message family of a write, from its operations and the cached schema; see docs/design/transport.md#message-families.
  *
- * <p>A request is plain if it is one upsert, delete by id, retrieval or nearest search, concerns at most one dense vector
- * and one shard key, and fits the limits of its message. Every other request is general.
- * That includes every request that does not fit the schema, so the family never determines an error.
+ * <p>A write is plain if it is one upsert or delete by id, concerns at most one dense vector and one shard key, and fits the
+ * limits of its message. Every other write is general. That includes every write that does not fit the schema, so the family
+ * never determines an error.
  */
 public record MessageChoice(RequestRouter router, CollectionInfo collection) {
     private static final int MAX_OPERATION_BYTES = MessageLimits.MAX_ENTRY_BYTES - Splitter.ENVELOPE_BYTES;
@@ -113,74 +103,6 @@ public record MessageChoice(RequestRouter router, CollectionInfo collection) {
             }
         }
         return true;
-    }
-
-    /** Encodes the stages of one round trip, or returns null if they need a {@code Query}. */
-    @Nullable
-    PlainRead plainRead(List<Stage> stages, ReadOptions options) {
-        if (!router.allowsPlainMessages() || stages.size() != 1 || !(stages.getFirst() instanceof Stage.Points stage)) {
-            return null;
-        }
-        QueryRequest query = stage.request();
-        ShardKey key = query.shardKey() instanceof ShardKeySelector.Keys(List<ShardKey> keys) && keys.size() == 1
-                ? keys.getFirst()
-                : null;
-        boolean fitsSharding =
-                collection.schema().sharding() == Sharding.BY_KEY ? key != null : query.shardKey() == null;
-        PayloadSelector.Mode payload = query.withPayload().mode();
-        boolean hasProjection = payload != PayloadSelector.Mode.ALL && payload != PayloadSelector.Mode.NONE;
-        if (!fitsSharding || hasProjection || stage.groupBy() != null || stage.restriction() != null) {
-            return null;
-        }
-        return switch (query.query()) {
-            case Query.Nearest(Vector.Dense(float[] vector), Query.Mmr mmr)
-            when mmr == null && stage.prefetched().isEmpty() -> search(vector, query, key);
-            case Query.IdOrder order
-            when stage.prefetched().size() == 1 && stage.from() == null ->
-                get(stage.prefetched().getFirst().keySet(), query, key, options);
-            default -> null;
-        };
-    }
-
-    private @Nullable PlainRead search(float[] values, QueryRequest query, @Nullable ShardKey key) {
-        VectorColumn vector = onlyDenseVector(List.of(query.using()));
-        if (vector == null
-                || vector.spec().dimension() != values.length
-                || query.limit() > MessageLimits.MAX_K
-                || query.offset() != 0
-                || query.idfCorpus() != null
-                || selectsVectors(query)) {
-            return null;
-        }
-        byte[] filter = SearchFilters.encode(query.filter());
-        return filter == null
-                ? null
-                : PlainRead.search(
-                        router.request().search(collection, key, values, filter, query), key, query.scoreThreshold());
-    }
-
-    private @Nullable PlainRead get(Set<PointId> ids, QueryRequest query, @Nullable ShardKey key, ReadOptions options) {
-        VectorColumn vector = onlyDenseVector(
-                query.withVectors().all()
-                        ? collection.schema().columns().stream()
-                                .map(VectorColumn::name)
-                                .toList()
-                        : query.withVectors().names());
-        // With a stale shard table, asking only the owners would skip the group that the position belongs to.
-        boolean needsAllGroups = options.consistency().kind() == Consistency.Kind.AT_LEAST_POSITION
-                && options.node() == RequestSlot.ANY_NODE;
-        if (needsAllGroups
-                || !query.filter().isAll()
-                || ids.isEmpty()
-                || ids.size() > router.maxPoints()
-                || (vector == null && selectsVectors(query))) {
-            return null;
-        }
-        return PlainRead.get(router.request().get(collection, key, vector, ids, query), key, vector);
-    }
-
-    private static boolean selectsVectors(QueryRequest query) {
-        return query.withVectors().all() || !query.withVectors().names().isEmpty();
     }
 
     /** Returns the vector if there is one name and it is that of a dense vector, or else null. */

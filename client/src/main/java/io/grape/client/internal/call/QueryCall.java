@@ -6,14 +6,15 @@ import io.grape.client.collection.CountResult;
 import io.grape.client.collection.Position;
 import io.grape.client.collection.QueryResult;
 import io.grape.client.collection.ScrollPage;
-import io.grape.client.internal.query.Coordinator;
-import io.grape.client.internal.query.RankedHits;
-import io.grape.client.internal.query.StageTransport;
+import io.grape.client.internal.coordinator.Coordinator;
+import io.grape.client.internal.coordinator.RankedHits;
+import io.grape.client.internal.coordinator.StageTransport;
+import io.grape.client.internal.gather.ReadScope;
 import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.FutureReply;
-import io.grape.client.internal.routing.LocalRead;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
+import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -42,7 +43,9 @@ import io.grape.model.stage.StageResult;
 import io.grape.model.stage.StageResultCodec;
 import io.grape.model.stage.StageRules;
 import io.grape.model.strict.StrictRules;
+import io.grape.shards.ShardHash;
 import io.grape.shards.ShardTable;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -55,12 +58,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the {@link Coordinator} to the cluster for one call. Blocks, and is used by one thread at a time. */
 public final class QueryCall implements StageTransport {
     /** The estimated heap of one entry of {@link Hit#prefetch}, with its node in a response. */
     private static final long PREFETCH_SCORE_BYTES = 256;
+
+    /** Decoding a larger reply would delay the other replies that the polling thread receives. */
+    private static final int MAX_INLINE_REPLY_BYTES = 256 << 10;
 
     private final RequestRouter router;
     private final CollectionInfo collection;
@@ -73,7 +80,7 @@ public final class QueryCall implements StageTransport {
     private final Map<Integer, Position> lastPositions = new TreeMap<>();
     private int largestRequestBytes;
     private @Nullable CollectionInfo current;
-    private @Nullable Map<Position, List<StageResult>> receivedResults;
+    private @Nullable Supplier<Map<Position, List<StageResult>>> received;
 
     QueryCall(RequestRouter router, CollectionInfo collection, long nameHash, ReadOptions options, long deadlineNs) {
         this.router = router;
@@ -157,10 +164,6 @@ public final class QueryCall implements StageTransport {
         return strict != null;
     }
 
-    public List<ShardKey> shardKeys() {
-        return coordinator().shardKeys();
-    }
-
     public CountResult count(Filter filter) {
         if (strict != null) {
             strict.checkCount(filter);
@@ -170,8 +173,8 @@ public final class QueryCall implements StageTransport {
 
     @Override
     public Map<Integer, List<StageResult>> send(List<Stage> stages) {
-        Map<Position, List<StageResult>> replies = receivedResults != null ? receivedResults : exchange(stages);
-        receivedResults = null;
+        Map<Position, List<StageResult>> replies = received != null ? received.get() : exchange(stages);
+        received = null;
         Map<Integer, List<StageResult>> results = new TreeMap<>();
         replies.forEach((position, reply) -> {
             firstPositions.putIfAbsent(position.groupId(), position);
@@ -181,67 +184,95 @@ public final class QueryCall implements StageTransport {
         return results;
     }
 
-    /** Sends stages as a plain message without waiting, or returns null if they need a {@code Query}. */
-    @Nullable
-    CompletableFuture<Map<Position, List<StageResult>>> trySendPlain(List<Stage> stages) {
-        PlainRead read = plainRead(stages);
-        return read == null ? null : timedRouter().call(prepare(read.request()), read.decoder());
-    }
-
-    private @Nullable PlainRead plainRead(List<Stage> stages) {
-        stages.forEach(StageRules::check); // Every stage passes here first.
-        PlainRead read = new MessageChoice(router, collection).plainRead(stages, options);
-        if (read != null) {
-            read.request().toShards(shardsOf(stages));
-        }
-        return read;
-    }
-
-    /** Makes the next {@link #send} return the results of {@link #trySendPlain} instead of blocking. */
-    QueryCall withResults(Map<Position, List<StageResult>> results) {
-        receivedResults = results;
-        return this;
+    /**
+     * Sends the first stage of a read through a session, without waiting. Once the future has completed, the next
+     * {@link #send} returns the reply.
+     *
+     * @return whether the read can finish on the polling thread, because the reply is small and complete
+     */
+    CompletableFuture<Boolean> start(Stage stage) {
+        StageRules.check(stage);
+        List<Stage> stages = List.of(stage);
+        return call(stages, scopeOf(stages), (frames, offset, positions) -> {
+            Map<Position, ByteBuffer> bodies = ReplyDecoder.bodies(frames, offset, positions);
+            if (bodies.values().stream().mapToLong(ByteBuffer::remaining).sum() > MAX_INLINE_REPLY_BYTES) {
+                received = () -> decode(bodies, stages);
+                return false;
+            }
+            Map<Position, List<StageResult>> results = decode(bodies, stages);
+            received = () -> results;
+            return results.values().stream()
+                    .allMatch(result -> result.getFirst() instanceof StageResult.Points page && page.next() == null);
+        });
     }
 
     private Map<Position, List<StageResult>> exchange(List<Stage> stages) {
-        router.checkNotPollingThread();
-        PlainRead plain = plainRead(stages);
-        if (plain != null) {
-            try {
-                return await(plain.request(), plain.decoder());
-            } catch (GrapeException rejection) {
-                if (!PlainRead.isReplyTooLarge(rejection)) {
-                    throw rejection;
-                }
-            }
-        }
-        BitSet shards = shardsOf(stages);
-        if (shards != null && shards.isEmpty()) {
+        stages.forEach(StageRules::check);
+        ReadScope scope = scopeOf(stages);
+        if (scope.isEmpty()) {
             return Map.of();
         }
-        byte[] encoded = StageCodec.encode(stages);
+        if (options.node() == RequestSlot.ANY_NODE && !router.core().isPollingThread()) {
+            checkDeadline();
+            var local = new LocalRead(router, collection.id(), nameHash, options.consistency())
+                    .attempt(stages, scope, deadlineNs - System.nanoTime());
+            if (local != null) {
+                return local;
+            }
+        }
+        router.checkNotPollingThread();
+        CompletableFuture<Map<Position, ByteBuffer>> reply = call(stages, scope, ReplyDecoder::bodies);
+        try {
+            return decode(FutureReply.await(reply), stages);
+        } finally {
+            // Frees the request slots after an interrupt.
+            reply.cancel(false);
+        }
+    }
+
+    private <T> CompletableFuture<T> call(List<Stage> stages, ReadScope scope, FutureReply.Decoder<T> decoder) {
+        ClientRequest request = router.request().query(collection, StageCodec.encode(stages));
+        return timedRouter().call(prepare(request.within(scope)), decoder);
+    }
+
+    private static Map<Position, List<StageResult>> decode(Map<Position, ByteBuffer> bodies, List<Stage> stages) {
         Map<Position, List<StageResult>> results = new HashMap<>();
-        await(router.request().query(collection, encoded).toShards(shards), ReplyDecoder::bodies)
-                .forEach((position, body) -> results.put(position, StageResultCodec.decode(body, stages.size())));
+        bodies.forEach((position, body) -> results.put(position, StageResultCodec.decode(body, stages.size())));
         return results;
     }
 
-    /** Returns the shards of the keys that the stages name, or null if any of them reads the whole collection. */
-    private @Nullable BitSet shardsOf(List<Stage> stages) {
+    private ReadScope scopeOf(List<Stage> stages) {
         Set<ShardKey> keys = new HashSet<>();
         for (Stage stage : stages) {
             List<ShardKey> named = stage.namedKeys();
             if (named == null) {
-                return null;
+                return scopeOfIds(stages);
             }
             keys.addAll(named);
         }
         BitSet shards = new BitSet();
-        for (ShardKey key : keys) {
-            PointId stored = new StoredIds(key).keyRecord();
-            shards.set(router.table().shardOf(collection.id(), stored.high(), stored.low()));
+        keys.forEach(key -> shards.set(shardOf(new StoredIds(key).keyRecord())));
+        return ReadScope.ofKeys(shards);
+    }
+
+    /** Retrievals ask only the owners of their ids, so they neither load the other groups nor depend on them. */
+    private ReadScope scopeOfIds(List<Stage> stages) {
+        if (ShardHash.isByKey(collection.id()) || router.table().soleOwner() != ShardTable.MULTIPLE_OWNERS) {
+            return ReadScope.ALL;
         }
-        return shards;
+        BitSet shards = new BitSet();
+        for (Stage stage : stages) {
+            Set<PointId> ids = stage instanceof Stage.Points points ? points.listedIds() : null;
+            if (ids == null || ids.isEmpty()) {
+                return ReadScope.ALL;
+            }
+            ids.forEach(id -> shards.set(shardOf(id)));
+        }
+        return ReadScope.ofIds(shards);
+    }
+
+    private int shardOf(PointId storedId) {
+        return router.table().shardOf(collection.id(), storedId.high(), storedId.low());
     }
 
     private RequestRouter timedRouter() {
@@ -266,25 +297,9 @@ public final class QueryCall implements StageTransport {
         return request;
     }
 
-    private <T> T await(ClientRequest request, FutureReply.Decoder<T> decoder) {
-        T local = LocalRead.attempt(timedRouter(), prepare(request), decoder);
-        if (local != null) {
-            return local;
-        }
-        CompletableFuture<T> reply = timedRouter().call(request, decoder);
-        try {
-            return FutureReply.await(reply);
-        } finally {
-            // Frees the request slots after an interrupt.
-            reply.cancel(false);
-        }
-    }
-
     @Override
     public StageTransport to(String name) {
-        checkDeadline();
-        long remainingNs = deadlineNs - System.nanoTime();
-        CatalogClient catalog = new CatalogClient(router.withTimeout(remainingNs));
+        CatalogClient catalog = new CatalogClient(timedRouter());
         CollectionInfo other =
                 hasShardKeys() ? catalog.findKeyed(name).orElseGet(() -> catalog.get(name)) : catalog.get(name);
         return other.id() == collection.id()
@@ -295,9 +310,7 @@ public final class QueryCall implements StageTransport {
     @Override
     public @Nullable VectorColumn findVector(String name) {
         if (current == null) {
-            checkDeadline();
-            CatalogClient catalog = new CatalogClient(router.withTimeout(deadlineNs - System.nanoTime()));
-            current = new CollectionBinding(catalog, null, collection).refreshDefinition();
+            current = new CollectionBinding(new CatalogClient(timedRouter()), null, collection).refreshDefinition();
         }
         return current.schema().findColumn(name);
     }

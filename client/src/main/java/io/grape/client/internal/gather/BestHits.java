@@ -19,6 +19,9 @@ final class BestHits {
     private long[] versions = new long[INITIAL_CAPACITY];
     private float[] scores = new float[INITIAL_CAPACITY];
 
+    /** The payloads are concatenated in the order of {@link #add}, so each ends where the next begins. */
+    private int[] payloadOffsets = new int[INITIAL_CAPACITY + 1];
+
     /** Indexes into the other arrays, with the best hit at the root once {@link #rank} has run. */
     private int[] heap = new int[INITIAL_CAPACITY];
 
@@ -34,7 +37,7 @@ final class BestHits {
     }
 
     @HotPath
-    void add(PointIdDecoder id, float score, long version) {
+    void add(PointIdDecoder id, float score, long version, int payloadLength) {
         if (size == heap.length) {
             grow();
         }
@@ -42,6 +45,7 @@ final class BestHits {
         idsLow[size] = id.low();
         versions[size] = version;
         scores[size] = score;
+        payloadOffsets[size + 1] = payloadOffsets[size] + payloadLength;
         heap[size] = size;
         size++;
     }
@@ -51,6 +55,7 @@ final class BestHits {
         idsLow = Arrays.copyOf(idsLow, 2 * size);
         versions = Arrays.copyOf(versions, 2 * size);
         scores = Arrays.copyOf(scores, 2 * size);
+        payloadOffsets = Arrays.copyOf(payloadOffsets, 2 * size + 1);
         heap = Arrays.copyOf(heap, 2 * size);
     }
 
@@ -97,6 +102,14 @@ final class BestHits {
 
     float score() {
         return scores[current];
+    }
+
+    int payloadOffset() {
+        return payloadOffsets[current];
+    }
+
+    int payloadLength() {
+        return payloadOffsets[current + 1] - payloadOffsets[current];
     }
 
     private void siftDown(int position) {

@@ -6,7 +6,9 @@ import io.grape.codecs.sbe.CollectionsReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.model.json.CatalogCodec;
+import io.grape.model.stage.CollectionCounts;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -20,18 +22,8 @@ public final class CollectionsGather extends Gather {
     /** Replaces {@code minRevision} if counts are missing, because a group has already dropped a listed collection. */
     public static final long OUTDATED = -1;
 
-    private record Counts(long points, long bytes, long unindexedVectors, long unindexedPayloads) {
-        Counts plus(Counts other) {
-            return new Counts(
-                    points + other.points,
-                    bytes + other.bytes,
-                    unindexedVectors + other.unindexedVectors,
-                    unindexedPayloads + other.unindexedPayloads);
-        }
-    }
-
     private final Map<Integer, String> definitions = new TreeMap<>();
-    private final Map<Integer, Counts> counts = new HashMap<>();
+    private final Map<Integer, CollectionCounts> counts = new HashMap<>();
     private final Map<Integer, Set<String>> automaticIndexes = new HashMap<>();
     private long revision;
     private long minRevision = Long.MAX_VALUE;
@@ -61,8 +53,13 @@ public final class CollectionsGather extends Gather {
             } else {
                 counts.merge(
                         entry.collectionId(),
-                        new Counts(entry.points(), entry.bytes(), entry.unindexedVectors(), entry.unindexedPayloads()),
-                        Counts::plus);
+                        new CollectionCounts(
+                                entry.points(),
+                                entry.bytes(),
+                                entry.unindexedVectors(),
+                                entry.unindexedPayloads(),
+                                List.of()),
+                        CollectionCounts::plus);
                 entry.skipDefinition();
                 ids.add(entry.collectionId());
             }
@@ -83,7 +80,7 @@ public final class CollectionsGather extends Gather {
         merged.groupId(groupId).index(index).revision(revision).minRevision(isCurrent ? minRevision : OUTDATED);
         CollectionsReplyEncoder.CollectionsEncoder out = merged.collectionsCount(definitions.size());
         definitions.forEach((id, definition) -> {
-            Counts sum = counts.getOrDefault(id, new Counts(0, 0, 0, 0));
+            CollectionCounts sum = counts.getOrDefault(id, CollectionCounts.NONE);
             out.next()
                     .collectionId(id)
                     .points(sum.points())

@@ -78,7 +78,11 @@ public final class GetGather extends Gather {
         GetReplyDecoder reply = part.reply.wrapAndApplyHeader(buffer, offset, header);
         groupId = reply.groupId();
         index = reply.index();
-        dimension = Math.max(dimension, reply.dimension());
+        if (dimension != 0 && dimension != reply.dimension()) {
+            recordFailure(ErrorCode.STALE_CATALOG, "the vector's dimension changed during the read; repeat it");
+            return;
+        }
+        dimension = reply.dimension();
         part.vectorBytes = reply.dimension() * Float.BYTES;
         GetReplyDecoder.PointsDecoder points = reply.points();
         if (points.count() != part.expectedPoints) {

@@ -4,10 +4,13 @@ import static io.grape.client.internal.routing.PlainEncoder.flag;
 
 import io.grape.client.bulk.EncodedRow;
 import io.grape.client.bulk.PointBatch;
+import io.grape.client.callback.GetOptions;
+import io.grape.client.callback.IdList;
 import io.grape.client.callback.SearchOptions;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Consistency;
 import io.grape.client.collection.Position;
+import io.grape.client.internal.gather.ReadScope;
 import io.grape.client.internal.session.RequestFields;
 import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.Operation;
@@ -54,11 +57,12 @@ import io.grape.model.json.CatalogCodec;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
 import io.grape.model.log.UpdateBatches;
-import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Metric;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Update;
@@ -68,7 +72,6 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -93,8 +96,9 @@ public final class ClientRequest {
 
     private boolean isBulk;
     private boolean isContinuation;
-    private @Nullable CollectionInfo collection;
-    private @Nullable BitSet readShards;
+    private ReadScope scope = ReadScope.ALL;
+    private @Nullable StoredIds readKey;
+    private Metric metric = Metric.DOT;
     private Consistency consistency = Consistency.LINEARIZABLE;
     private int target;
     private int groupId;
@@ -143,25 +147,20 @@ public final class ClientRequest {
         return finishEncoding(plain.get(ids, withValues)).inCollection(collection);
     }
 
-    /** Encodes a read of what a query selects, which includes at most the given vector. */
-    public ClientRequest get(
-            CollectionInfo collection,
-            @Nullable ShardKey key,
-            @Nullable VectorColumn vector,
-            Set<PointId> ids,
-            QueryRequest query) {
-        return finishEncoding(plain.get(key, vector, ids, query)).inCollection(collection);
+    @HotPath
+    public ClientRequest get(CollectionInfo collection, IdList ids, GetOptions options) {
+        finishEncoding(plain.get(ids, options));
+        readKey = options.hashedKey();
+        return inCollection(collection);
     }
 
     @HotPath
     public ClientRequest search(CollectionInfo collection, float[] query, int k, SearchOptions options) {
-        RequestValidator.checkDimension("query", query.length, collection);
-        return finishEncoding(plain.search(query, k, options)).inCollection(collection);
-    }
-
-    public ClientRequest search(
-            CollectionInfo collection, @Nullable ShardKey key, float[] vector, byte[] filter, QueryRequest query) {
-        return finishEncoding(plain.search(key, vector, filter, query)).inCollection(collection);
+        metric = RequestValidator.checkVector("query", query.length, collection, options.vectorName())
+                .metric();
+        finishEncoding(plain.search(query, k, options));
+        readKey = options.hashedKey();
+        return inCollection(collection);
     }
 
     /** Encodes operations that take at most {@code maxBytes}. */
@@ -398,7 +397,7 @@ public final class ClientRequest {
     public ClientRequest withConsistency(Consistency level) {
         consistency = Objects.requireNonNull(level, "consistency");
         if (view.has(RequestField.CONSISTENCY)) {
-            short value = encode(level).value();
+            short value = levelOf(level).value();
             buffer.putByte(operation().offsetOf(RequestField.CONSISTENCY), (byte) value);
         }
         if (level.kind() != Consistency.Kind.LINEARIZABLE) {
@@ -422,15 +421,25 @@ public final class ClientRequest {
         return this;
     }
 
-    /** Sends a query only to the owners of the given shards, or of all shards if that is null. */
-    public ClientRequest toShards(@Nullable BitSet shards) {
-        readShards = shards;
+    /** Sends a query only to the groups that own the shards of a scope. */
+    public ClientRequest within(ReadScope shards) {
+        scope = shards;
         return this;
     }
 
+    ReadScope scope() {
+        return scope;
+    }
+
+    /** Returns the shard key of a plain read, or null. */
     @Nullable
-    BitSet readShards() {
-        return readShards;
+    StoredIds readKey() {
+        return readKey;
+    }
+
+    /** Returns the metric by which the hits of a plain search are merged. */
+    Metric metric() {
+        return metric;
     }
 
     public RequestView view() {
@@ -443,10 +452,6 @@ public final class ClientRequest {
 
     boolean isWrite() {
         return operation().kind() == Operation.Kind.WRITE;
-    }
-
-    CollectionInfo collection() {
-        return Objects.requireNonNull(collection, "collection");
     }
 
     Consistency consistency() {
@@ -481,8 +486,8 @@ public final class ClientRequest {
     @HotPath
     private ClientRequest finishEncoding(int length) {
         view.tryWrap(buffer, 0, length);
-        collection = null;
-        readShards = null;
+        scope = ReadScope.ALL;
+        readKey = null;
         isContinuation = false;
         groupId = NO_GROUP;
         return withNameHash(RequestView.ANY_NAME).withConsistency(Consistency.LINEARIZABLE);
@@ -490,12 +495,12 @@ public final class ClientRequest {
 
     @HotPath
     private ClientRequest inCollection(CollectionInfo info) {
-        collection = info;
         RequestFields.putInt(buffer, RequestField.COLLECTION_ID, info.id());
         return this;
     }
 
-    private static io.grape.codecs.sbe.Consistency encode(Consistency consistency) {
+    /** Returns the value that stands for a consistency level in a request. */
+    public static io.grape.codecs.sbe.Consistency levelOf(Consistency consistency) {
         return switch (consistency.kind()) {
             case LINEARIZABLE -> io.grape.codecs.sbe.Consistency.LINEARIZABLE;
             case AT_LEAST_POSITION -> io.grape.codecs.sbe.Consistency.AT_LEAST_POSITION;

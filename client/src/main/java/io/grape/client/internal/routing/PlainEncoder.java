@@ -1,6 +1,8 @@
 package io.grape.client.internal.routing;
 
 import io.grape.client.bulk.PointBatch;
+import io.grape.client.callback.GetOptions;
+import io.grape.client.callback.IdList;
 import io.grape.client.callback.SearchOptions;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
@@ -15,8 +17,6 @@ import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.key.ShardKey;
-import io.grape.model.query.PayloadSelector;
-import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Updates;
 import io.grape.platform.HotPath;
@@ -26,7 +26,6 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -34,15 +33,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes the plain messages at the start of a buffer, and returns their lengths.
  *
- * <p>Each has two sources. The callback and bulk APIs pass primitives, for which nothing is allocated. The collection API
+ * <p>Writes have two sources. The callback and bulk APIs pass primitives, for which nothing is allocated. The collection API
  * passes model objects, which it has checked against its cached schema. Not thread-safe.
  */
 final class PlainEncoder {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final VarHandle FLOATS = MethodHandles.byteArrayViewVarHandle(float[].class, ORDER);
     private static final byte[] EMPTY = {};
-    /** The collection API repeats a larger {@code Get} as a {@code Query}, which reads in pages. */
-    private static final int MAX_GET_BYTES = 4 << 20;
+    private static final GetOptions WITH_VALUES =
+            GetOptions.DEFAULT.withVector(Vector.DEFAULT_NAME).withPayload();
 
     private final ExpandableArrayBuffer buffer;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -135,57 +134,40 @@ final class PlainEncoder {
 
     @HotPath
     int get(long[] ids, boolean withValues) {
-        get.wrapAndApplyHeader(buffer, 0, header).isChecked(BooleanType.FALSE).maxBytes(0);
-        get.withPayload(flag(withValues)).withVectors(flag(withValues)).isOnlyVector(BooleanType.FALSE);
-        GetEncoder.PointsEncoder entries = get.pointsCount(ids.length);
+        GetEncoder.PointsEncoder entries = beginGet(ids.length);
         for (long id : ids) {
             entries.next().id().high(0).low(id);
         }
-        return get.putShardKey(EMPTY, 0, 0).putVectorName(EMPTY, 0, 0).limit();
+        (withValues ? WITH_VALUES : GetOptions.DEFAULT).encode(get);
+        return get.limit();
     }
 
-    int get(@Nullable ShardKey key, @Nullable VectorColumn vector, Set<PointId> ids, QueryRequest query) {
-        get.wrapAndApplyHeader(buffer, 0, header).isChecked(BooleanType.TRUE).maxBytes(MAX_GET_BYTES);
-        get.withPayload(withPayload(query)).withVectors(flag(vector != null));
-        get.isOnlyVector(flag(query.withVectors().all()));
-        GetEncoder.PointsEncoder entries = get.pointsCount(ids.size());
-        ids.forEach(id -> entries.next().id().high(id.high()).low(id.low()));
-        byte[] keyBytes = bytesOf(key);
-        get.putShardKey(keyBytes, 0, keyBytes.length);
-        return get.vectorName(vector == null ? "" : vector.name()).limit();
+    @HotPath
+    int get(IdList ids, GetOptions options) {
+        GetEncoder.PointsEncoder entries = beginGet(ids.size());
+        for (int i = 0; i < ids.size(); i++) {
+            entries.next().id().high(ids.idHigh(i)).low(ids.id(i));
+        }
+        options.encode(get);
+        return get.limit();
+    }
+
+    @HotPath
+    private GetEncoder.PointsEncoder beginGet(int count) {
+        get.wrapAndApplyHeader(buffer, 0, header).isChecked(BooleanType.FALSE).maxBytes(0);
+        return get.isOnlyVector(BooleanType.FALSE).pointsCount(count);
     }
 
     @HotPath
     int search(float[] vector, int k, SearchOptions options) {
         search.wrapAndApplyHeader(buffer, 0, header).isChecked(BooleanType.FALSE);
-        search.k(k).exact(flag(options.isExact())).ef(options.ef());
-        search.scoreLimit(options.scoreLimit()).withPayload(BooleanType.FALSE);
-        search.putShardKey(EMPTY, 0, 0).putVectorName(EMPTY, 0, 0).putFilter(EMPTY, 0, 0);
-        return putQuery(vector);
-    }
-
-    int search(@Nullable ShardKey key, float[] vector, byte[] filter, QueryRequest query) {
-        search.wrapAndApplyHeader(buffer, 0, header).isChecked(BooleanType.TRUE);
-        search.k(query.limit()).exact(flag(query.exact())).ef(query.exact() ? 0 : query.ef());
-        search.scoreLimit(Float.NaN).withPayload(withPayload(query));
-        byte[] keyBytes = bytesOf(key);
-        search.putShardKey(keyBytes, 0, keyBytes.length).vectorName(query.using());
-        search.putFilter(filter, 0, filter.length);
-        return putQuery(vector);
-    }
-
-    @HotPath
-    private int putQuery(float[] vector) {
+        options.encode(search.k(k));
         putDataLength(search.limit(), vector.length * Float.BYTES);
         return putFloats(search.limit() + Integer.BYTES, vector);
     }
 
     private static byte[] bytesOf(@Nullable ShardKey key) {
         return key == null ? EMPTY : key.toBytes();
-    }
-
-    private static BooleanType withPayload(QueryRequest query) {
-        return flag(query.withPayload().mode() == PayloadSelector.Mode.ALL);
     }
 
     /** Copies the encoded request with only the points that one group owns, and returns the length of the copy. */

@@ -9,6 +9,7 @@ import io.grape.client.collection.WriteResult;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CollectionsReplyDecoder;
+import io.grape.codecs.sbe.CollectionsReplyDecoder.CollectionsDecoder;
 import io.grape.codecs.sbe.EmbedReplyDecoder;
 import io.grape.codecs.sbe.JoinReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
@@ -36,6 +37,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import org.agrona.DirectBuffer;
 
 /** Decodes validated reply frames into result objects. Each {@code offset} is that of the frame's message header. */
@@ -77,8 +79,11 @@ public final class ReplyDecoder {
 
     public static Listing collections(DirectBuffer buffer, int offset, List<Position> positions) {
         var reply = new CollectionsReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        // The automatic indexes follow the collections.
+        reply.collections().forEach(CollectionsDecoder::sbeSkip);
+        var automatic = CatalogCodec.decodeAutomaticIndexes(reply.automaticIndexes());
         List<CollectionInfo> list = new ArrayList<>();
-        for (CollectionsReplyDecoder.CollectionsDecoder entry : reply.collections()) {
+        for (CollectionsDecoder entry : reply.sbeRewind().collections()) {
             byte[] json = new byte[entry.definitionLength()];
             entry.getDefinition(json, 0, json.length);
             list.add(new CollectionInfo(
@@ -86,29 +91,25 @@ public final class ReplyDecoder {
                     entry.points(),
                     entry.unindexedVectors(),
                     entry.unindexedPayloads(),
-                    List.of(),
+                    automatic.getOrDefault(entry.collectionId(), List.of()),
                     entry.bytes()));
         }
-        var automatic = CatalogCodec.decodeAutomaticIndexes(reply.automaticIndexes());
-        list.replaceAll(info -> new CollectionInfo(
-                info.definition(),
-                info.points(),
-                info.unindexedVectors(),
-                info.unindexedPayloads(),
-                automatic.getOrDefault(info.id(), List.of()),
-                info.bytes()));
         return new Listing(List.copyOf(list), reply.revision(), reply.minRevision());
     }
 
-    /** Decodes a data group's listing, which has no definitions, as numbers of points by collection id. */
-    public static Map<Integer, Long> pointCounts(DirectBuffer buffer, int offset, List<Position> positions) {
-        var reply = new CollectionsReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-        Map<Integer, Long> counts = new HashMap<>();
-        for (CollectionsReplyDecoder.CollectionsDecoder entry : reply.collections()) {
-            counts.put(entry.collectionId(), entry.points());
-            entry.skipDefinition();
-        }
-        return counts;
+    /** Returns a decoder for one count in a data group's listing. It gives 0 if the collection is not listed. */
+    public static FutureReply.Decoder<Long> countOf(
+            CollectionInfo collection, ToLongFunction<CollectionsDecoder> count) {
+        return (buffer, offset, positions) -> {
+            var reply = new CollectionsReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+            for (CollectionsDecoder entry : reply.collections()) {
+                if (entry.collectionId() == collection.id()) {
+                    return count.applyAsLong(entry);
+                }
+                entry.skipDefinition();
+            }
+            return 0L;
+        };
     }
 
     public static Rebalance rebalance(DirectBuffer buffer, int offset, List<Position> positions) {
@@ -170,13 +171,7 @@ public final class ReplyDecoder {
                 reply.supportedFeatureVersion(),
                 reply.lastBackupMs(),
                 Layout.of(reply.layout()),
-                reply.diskBytes() == StatusReplyDecoder.diskBytesNullValue()
-                        ? Capacity.UNKNOWN
-                        : new Capacity(
-                                reply.diskBytes(),
-                                reply.diskLimitBytes(),
-                                reply.memoryBytes(),
-                                reply.memoryLimitBytes()),
+                new Capacity(reply.diskBytes(), reply.diskLimitBytes(), reply.memoryBytes(), reply.memoryLimitBytes()),
                 problems(reply));
     }
 
@@ -192,42 +187,28 @@ public final class ReplyDecoder {
         for (PlacementReplyDecoder.NodesDecoder node : reply.nodes()) {
             nodes.add(new ReplicaPlacement.Node(node.nodeId(), node.isDraining() == BooleanType.TRUE));
         }
+        // The replicas follow the groups, which need them.
+        int groupsOffset = reply.limit();
+        reply.groups().forEach(PlacementReplyDecoder.GroupsDecoder::sbeSkip);
         Map<Integer, List<ReplicaPlacement.Replica>> replicas = new HashMap<>();
-        List<ReplicaPlacement.Group> groupsWithoutReplicas = new ArrayList<>();
+        for (PlacementReplyDecoder.ReplicasDecoder replica : reply.replicas()) {
+            replicas.computeIfAbsent(replica.groupId(), ignored -> new ArrayList<>())
+                    .add(new ReplicaPlacement.Replica(replica.nodeId(), replica.role()));
+        }
+        reply.limit(groupsOffset);
+        List<ReplicaPlacement.Group> groups = new ArrayList<>();
         for (PlacementReplyDecoder.GroupsDecoder group : reply.groups()) {
-
-            groupsWithoutReplicas.add(new ReplicaPlacement.Group(
+            groups.add(new ReplicaPlacement.Group(
                     group.groupId(),
                     group.home(),
                     phase(group.phase()),
                     group.isPinned() == BooleanType.TRUE,
                     group.shards(),
                     group.configurationIndex(),
-                    List.of()));
+                    replicas.getOrDefault(group.groupId(), List.of())));
         }
-        for (PlacementReplyDecoder.ReplicasDecoder replica : reply.replicas()) {
-            replicas.computeIfAbsent(replica.groupId(), ignored -> new ArrayList<>())
-                    .add(new ReplicaPlacement.Replica(replica.nodeId(), replica.role()));
-        }
-        return new ReplicaPlacement(
-                nodes,
-                replicas.getOrDefault(RequestRouter.METADATA_GROUP, List.of()),
-                groupsWithoutReplicas.stream()
-                        .map(group -> withReplicas(group, replicas.getOrDefault(group.groupId(), List.of())))
-                        .toList(),
-                Layout.of(reply.layout()));
-    }
-
-    private static ReplicaPlacement.Group withReplicas(
-            ReplicaPlacement.Group group, List<ReplicaPlacement.Replica> replicas) {
-        return new ReplicaPlacement.Group(
-                group.groupId(),
-                group.homeNodeId(),
-                group.phase(),
-                group.isPinned(),
-                group.shards(),
-                group.configurationIndex(),
-                replicas);
+        List<ReplicaPlacement.Replica> metadata = replicas.getOrDefault(RequestRouter.METADATA_GROUP, List.of());
+        return new ReplicaPlacement(nodes, metadata, groups, Layout.of(reply.layout()));
     }
 
     private static ReplicaPlacement.Phase phase(short code) {

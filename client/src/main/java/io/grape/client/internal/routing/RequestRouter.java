@@ -14,6 +14,7 @@ import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupSizeEncodingEncoder;
+import io.grape.common.NonBlocking;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
@@ -37,7 +38,7 @@ public final class RequestRouter implements RequestResplitter {
     public static final int METADATA_GROUP = 0;
 
     /** A migration needs a few milliseconds from its commit to the end of its last step. */
-    static final long RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    public static final long RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private static final int POOLED_REQUESTS = 128;
 
@@ -144,7 +145,7 @@ public final class RequestRouter implements RequestResplitter {
         return Math.min(MessageLimits.MAX_ENTRY_BYTES, core.maxMessageLength());
     }
 
-    /** Returns whether the collection API sends simple requests as plain messages. */
+    /** Returns whether the collection API sends simple writes as plain messages. */
     public boolean allowsPlainMessages() {
         return allowsPlainMessages;
     }
@@ -158,6 +159,9 @@ public final class RequestRouter implements RequestResplitter {
         if (core.isPollingThread()) {
             throw new IllegalStateException(
                     "a blocking call on the client's polling thread would deadlock; use the asynchronous method instead");
+        }
+        if (NonBlocking.isCurrent()) {
+            throw new IllegalStateException("this thread must not wait for a reply");
         }
     }
 
@@ -321,18 +325,6 @@ public final class RequestRouter implements RequestResplitter {
     boolean mayReroute(ErrorCode code, boolean isWrite, long deadlineNs) {
         boolean isMigration = code == ErrorCode.NOT_OWNER || (code == ErrorCode.MIGRATING && !isWrite);
         return isMigration && deadlineNs - core.nanoTime() > RETRY_DELAY_NS;
-    }
-
-    /** Runs a task shortly on the polling thread. Until then, new requests leave the slots to it, so it does not starve. */
-    void retryWhenSlotsAreFree(Runnable task) {
-        core.addWaitingRetries(1);
-        core.schedule(RETRY_DELAY_NS, () -> {
-            try {
-                task.run();
-            } finally {
-                core.addWaitingRetries(-1);
-            }
-        });
     }
 
     /** Like {@link #acquireSlots} for one slot, and returns null instead of false. */

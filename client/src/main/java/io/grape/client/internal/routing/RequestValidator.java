@@ -5,6 +5,10 @@ import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Checks;
+import io.grape.model.Vector;
+import io.grape.model.schema.VectorColumn;
+import io.grape.model.schema.VectorSpec;
 
 /** Client-side validation, which rejects invalid requests before they are sent. */
 public final class RequestValidator {
@@ -14,24 +18,30 @@ public final class RequestValidator {
         if (batch.isEmpty()) {
             throw new GrapeException(ErrorCode.EMPTY_BATCH, "batch contains no points; add at least one");
         }
-        checkDimension("batch", batch.dimension(), collection);
+        checkVector("batch", batch.dimension(), collection, Vector.DEFAULT_NAME);
     }
 
-    static void checkDimension(String subject, int dimension, CollectionInfo collection) {
-        if (collection.dimension() == 0) {
+    /** Returns the definition of a dense vector, after checking that it has the dimension of the request. */
+    public static VectorSpec checkVector(String subject, int dimension, CollectionInfo collection, String name) {
+        VectorColumn vector = collection.schema().findColumn(name);
+        if (vector == null || vector.spec().kind() != VectorSpec.Kind.DENSE) {
             throw new GrapeException(
                     ErrorCode.UNKNOWN_VECTOR,
-                    "collection '" + collection.name()
-                            + "' has no dense default vector; use client.collection(collection) and name a vector");
+                    ErrorDetails.about(name),
+                    "collection '" + collection.name() + "' has no dense "
+                            + (name.isEmpty() ? "default vector" : "vector named " + Checks.quote(name))
+                            + "; name a dense vector of a current CollectionInfo, or use the collection API");
         }
-        if (dimension != collection.dimension()) {
+        int expected = vector.spec().dimension();
+        if (dimension != expected) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
-                    ErrorDetails.NONE.withValues(collection.dimension(), dimension),
+                    ErrorDetails.NONE.withValues(expected, dimension),
                     subject + " has " + dimension + " dimensions, but collection '" + collection.name() + "' expects "
-                            + collection.dimension()
+                            + expected
                             + "; check that the same embedding model is used for the whole collection");
         }
+        return vector.spec();
     }
 
     public static void checkPointCount(int points, int maxBatchPoints) {
@@ -44,8 +54,17 @@ public final class RequestValidator {
         }
     }
 
+    public static void checkLookup(int ids, int maxBatchPoints) {
+        checkHasIds(ids);
+        checkPointCount(ids, maxBatchPoints);
+    }
+
     public static void checkIds(long[] ids) {
-        if (ids.length == 0) {
+        checkHasIds(ids.length);
+    }
+
+    private static void checkHasIds(int count) {
+        if (count == 0) {
             throw new GrapeException(ErrorCode.EMPTY_BATCH, "at least one id is required");
         }
     }

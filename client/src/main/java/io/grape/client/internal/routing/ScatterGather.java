@@ -132,7 +132,7 @@ final class ScatterGather implements ReplyHandler {
                 return;
             }
         }
-        router.retryWhenSlotsAreFree(() -> resume(first));
+        core.scheduleWithPriority(RequestRouter.RETRY_DELAY_NS, () -> resume(first));
     }
 
     private GrapeException deadlineExceeded(boolean isPartlySent) {
@@ -187,6 +187,8 @@ final class ScatterGather implements ReplyHandler {
         if (!isWrite && !isCancelled() && router.mayReroute(error.code(), false, deadlineNs)) {
             lastRejection = error.getMessage();
             positions.clear();
+            ClientRequest whole = Objects.requireNonNull(request);
+            whole.within(whole.scope().afterMismatch());
             core.requestRoutes();
             core.schedule(RequestRouter.RETRY_DELAY_NS, () -> resume(0));
         } else if (error.code() == ErrorCode.TIMED_OUT && lastRejection != null) {

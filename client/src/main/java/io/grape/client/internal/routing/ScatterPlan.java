@@ -2,17 +2,18 @@ package io.grape.client.internal.routing;
 
 import io.grape.client.collection.Consistency;
 import io.grape.client.internal.gather.CollectionsGather;
+import io.grape.client.internal.gather.CoverageCheck;
 import io.grape.client.internal.gather.Gather;
 import io.grape.client.internal.gather.GetGather;
 import io.grape.client.internal.gather.QueryGather;
+import io.grape.client.internal.gather.ReadScope;
 import io.grape.client.internal.gather.SearchGather;
 import io.grape.client.internal.gather.WriteGather;
 import io.grape.client.internal.session.ReplyHandler;
 import io.grape.client.internal.session.SlotRouter;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.SearchDecoder;
-import io.grape.model.stage.Ranking;
-import io.grape.shards.ShardCoverage;
+import io.grape.model.key.StoredIds;
 import io.grape.shards.ShardTable;
 import java.util.BitSet;
 import org.agrona.MutableDirectBuffer;
@@ -25,9 +26,13 @@ final class ScatterPlan {
     private final ReplyHandler target;
     private final WriteGather writes;
     private final GetGather gets;
+    private final CoverageCheck coverage = new CoverageCheck();
     private final SearchGather searches;
     private final SearchDecoder search = new SearchDecoder();
     private final BitSet selected = new BitSet();
+    private final BitSet keyShard = new BitSet();
+    private final ReadScope keyScope = ReadScope.ofKeys(keyShard);
+    private ReadScope scope = ReadScope.ALL;
     private int[] groups = new int[0];
 
     /** The group of each point, if the request is routed by point. */
@@ -43,7 +48,7 @@ final class ScatterPlan {
         this.target = target;
         this.writes = new WriteGather(target);
         this.gets = new GetGather(target);
-        this.searches = new SearchGather(target);
+        this.searches = new SearchGather(target, coverage);
         this.gather = writes;
     }
 
@@ -85,36 +90,31 @@ final class ScatterPlan {
 
     private void selectGroups(ClientRequest request, ShardTable table) {
         selected.clear();
-        BitSet shards = request.readShards();
-        Operation.Routing routing = request.operation().routing();
-        if (shards != null && routing == Operation.Routing.ALL_SHARDS) {
-            shards.stream().map(table::groupOf).forEach(selected::set);
-            // With a stale shard table, asking only the owners would skip the group that a position belongs to.
-            request.consistency().positions().forEach(position -> selected.set(position.groupId()));
-            selected.clear(RequestRouter.METADATA_GROUP);
-            return;
+        keyShard.clear();
+        StoredIds key = request.readKey();
+        if (key != null) {
+            keyShard.set(
+                    table.shardOf(request.view().collectionId(), key.keyRecord().high(), 0));
         }
-        switch (routing) {
+        scope = key == null ? request.scope() : keyScope;
+        switch (request.operation().routing()) {
             case BY_POINT -> {
                 int points = request.view().pointCount();
                 if (owners.length < points) {
                     owners = new int[points];
                 }
                 for (int point = 0; point < points; point++) {
-                    // Under a shard key, the request names the one shard of all its points.
-                    owners[point] = shards == null
+                    owners[point] = key == null
                             ? SlotRouter.ownerOf(request.view(), point, table)
-                            : table.groupOf(shards.nextSetBit(0));
+                            : table.groupOf(keyShard.nextSetBit(0));
                     selected.set(owners[point]);
                 }
             }
-            case ALL_SHARDS, ALL_GROUPS -> {
-                boolean isAllGroups = routing == Operation.Routing.ALL_GROUPS;
-                selected.set(RequestRouter.METADATA_GROUP, isAllGroups);
+            case ALL_SHARDS -> scope.selectGroups(table, request.consistency().positions(), selected);
+            case ALL_GROUPS -> {
+                selected.set(RequestRouter.METADATA_GROUP);
                 for (int i = 0; i < table.groupCount(); i++) {
-                    int group = table.groupIdAt(i);
-                    selected.set(
-                            group, isAllGroups || ShardCoverage.of(table, group).count() > 0);
+                    selected.set(table.groupIdAt(i));
                 }
             }
             case DATA_GROUP, ANY_GROUP, METADATA ->
@@ -123,25 +123,21 @@ final class ScatterPlan {
     }
 
     private Gather gather(ClientRequest request, ShardTable table) {
-        boolean isLinearizable = request.consistency().kind() == Consistency.Kind.LINEARIZABLE;
-        Operation operation = request.operation();
-        // The query coordinator merges its searches itself, with their payloads and plans.
-        boolean isCoordinated = operation == Operation.SEARCH && request.view().isChecked();
-        return switch (isCoordinated ? Operation.Merge.CONCATENATE : operation.merge()) {
+        return switch (request.operation().merge()) {
             case SUM -> writes.reset(partCount);
             case SUM_PER_COLLECTION -> new CollectionsGather(target, partCount);
             case REQUEST_ORDER -> gets.reset(owners, request.view().pointCount(), groups, partCount);
             case TOP_K -> {
-                int k = request.view().decode(search).k();
-                yield searches.reset(table, partCount, k, isAscending(request), isLinearizable);
+                resetCoverage(request, table);
+                yield searches.reset(partCount, request.view().decode(search).k(), request.metric());
             }
-            case CONCATENATE ->
-                new QueryGather(target, operation, table, partCount, isLinearizable).within(request.readShards());
+            case CONCATENATE -> new QueryGather(target, partCount, resetCoverage(request, table));
             case NONE -> throw new IllegalStateException(request.operation() + " has no merge rule");
         };
     }
 
-    private static boolean isAscending(ClientRequest request) {
-        return Ranking.isAscending(request.collection().metric());
+    private CoverageCheck resetCoverage(ClientRequest request, ShardTable table) {
+        boolean isLinearizable = request.consistency().kind() == Consistency.Kind.LINEARIZABLE;
+        return coverage.reset(table, scope, selected, isLinearizable);
     }
 }

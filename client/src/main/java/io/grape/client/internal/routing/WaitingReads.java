@@ -1,8 +1,8 @@
 package io.grape.client.internal.routing;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.LoadShedder;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.LoadShedder;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.concurrent.NanoClock;
 

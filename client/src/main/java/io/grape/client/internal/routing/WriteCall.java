@@ -175,7 +175,7 @@ public final class WriteCall {
             }
             // Neither the polling thread nor the callback API can wait for a request slot.
             if (deadlineNs - core.nanoTime() > 0) {
-                router.retryWhenSlotsAreFree(this::sendNext);
+                core.scheduleWithPriority(RequestRouter.RETRY_DELAY_NS, this::sendNext);
             } else {
                 fail(new GrapeException(
                         ErrorCode.BACK_PRESSURE,

@@ -2,12 +2,13 @@ package io.grape.client.internal.session;
 
 import io.grape.codecs.GatewayClientId;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.LoadShedder;
-import io.grape.codecs.LocalLink;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.LoadShedder;
+import io.grape.model.stage.LocalLink;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardTable;
 import io.grape.transport.driver.WakeableIdleStrategy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
+import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
@@ -40,23 +42,23 @@ public final class ClientCore implements AutoCloseable {
     private static final long MAX_YIELD_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final long YIELD_POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long RECHECK_WINDOW_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final SessionConfig config;
     private volatile boolean bulkLoad;
     private volatile @Nullable LocalLink localLink;
     private final NanoClock clock;
-    private final RequestPool pool;
+    final RequestPool pool;
     private final ManyToOneConcurrentArrayQueue<RequestSlot> submissions;
     private final RetryQueue retryQueue = new RetryQueue();
-    private final ClientView view = new ClientView();
-    private final LeaderCache leaders = new LeaderCache();
-    private final WriteWindow window;
-    private final SlotRouter slotRouter = new SlotRouter();
-    private final SessionPool sessions;
+    final ClientView view = new ClientView();
+    final LeaderCache leaders = new LeaderCache();
+    final WriteWindow window;
+    final SessionPool sessions;
     final RequestTracker requests;
     final ReplyAdapter replies;
     private final ClientNetwork network;
-    private final ClientAgent agent;
+    final ClientAgent agent;
     private final AgentRunner runner;
     private final IdleStrategy idle;
     private final AtomicInteger waitingRetries = new AtomicInteger();
@@ -81,9 +83,9 @@ public final class ClientCore implements AutoCloseable {
         this.network = network;
         CorrelationIds correlationIds = new CorrelationIds(correlationSeed);
         sessions = new SessionPool(config, network, correlationIds, view, leaders);
-        requests = new RequestTracker(config, pool, sessions, correlationIds, window, slotRouter);
+        requests = new RequestTracker(config, pool, sessions, correlationIds, window);
         replies = new ReplyAdapter(sessions, requests);
-        agent = new ClientAgent(network, clock, submissions, retryQueue, pool, sessions, requests, replies, view);
+        agent = new ClientAgent();
         runner = new AgentRunner(
                 idle,
                 failure -> LOG.error("Error on the client polling thread: {}", failure.getMessage(), failure),
@@ -175,13 +177,7 @@ public final class ClientCore implements AutoCloseable {
      */
     @HotPath
     public RequestSlot acquire(long timeoutNs) {
-        checkOpen();
-        RequestSlot slot;
-        try {
-            slot = pool.acquire(isPollingThread() ? 0 : timeoutNs);
-        } catch (InterruptedException interrupted) {
-            throw interrupted(interrupted);
-        }
+        RequestSlot slot = tryAcquire(isPollingThread() ? 0 : timeoutNs);
         if (slot == null) {
             throw backPressure();
         }
@@ -190,9 +186,14 @@ public final class ClientCore implements AutoCloseable {
 
     /** Acquires a request slot without waiting, or returns null if none is free. */
     public @Nullable RequestSlot tryAcquire() {
+        return tryAcquire(0);
+    }
+
+    @HotPath
+    private @Nullable RequestSlot tryAcquire(long timeoutNs) {
         checkOpen();
         try {
-            return pool.acquire(0);
+            return pool.acquire(timeoutNs);
         } catch (InterruptedException interrupted) {
             throw interrupted(interrupted);
         }
@@ -235,7 +236,7 @@ public final class ClientCore implements AutoCloseable {
 
     /** Returns whether no request or retry is pending, and the client connected at least one second ago. */
     public boolean isIdle() {
-        return agent.isIdle();
+        return agent.isIdle;
     }
 
     /** Releases a slot that was not submitted. */
@@ -298,11 +299,12 @@ public final class ClientCore implements AutoCloseable {
     /** Returns whether a submission must be handled at once. */
     @HotPath
     boolean needsWakeup(boolean isWrite) {
-        return !isWrite || !agent.isBatchingWrites() || view.isTerminated;
+        return !isWrite || !agent.isBatchingWrites || view.isTerminated;
     }
 
+    /** Makes the polling thread send the submitted writes at once, instead of waiting for more. */
     @HotPath
-    private void wakeAgent() {
+    public void wakeAgent() {
         if (view.isTerminated) {
             agent.drainAfterClose();
             return;
@@ -328,11 +330,37 @@ public final class ClientCore implements AutoCloseable {
         wakeAgent();
     }
 
+    /** Like {@link #schedule}, but until the task has run, new requests leave the slots to it, so it does not starve. */
+    public void scheduleWithPriority(long delayNs, Runnable task) {
+        waitingRetries.incrementAndGet();
+        schedule(delayNs, () -> {
+            try {
+                task.run();
+            } finally {
+                waitingRetries.decrementAndGet();
+            }
+        });
+    }
+
     /**
-     * Adjusts the number of retries that are waiting for slots: 1 when a retry starts waiting, and -1 when it stops.
+     * Runs a task on the polling thread once no write that has ended so far can be applied after a write that follows.
+     *
+     * <p>A write that timed out may still be on its way to a log. A group drops it only after it has applied a write that
+     * acknowledges its sequence number, and writes do so only when all lower numbers have ended too. The task does not wait
+     * for {@link #acknowledgeThrough}, which an application may call only after the task has run.
      */
-    public void addWaitingRetries(int delta) {
-        waitingRetries.addAndGet(delta);
+    public void afterEarlierWrites(Runnable task) {
+        afterAcknowledging(window.lastSequence(), task);
+    }
+
+    private void afterAcknowledging(long sequence, Runnable task) {
+        schedule(RECHECK_WINDOW_NS, () -> {
+            if (isStopped() || window.acknowledgedThrough() >= sequence) {
+                task.run();
+            } else {
+                afterAcknowledging(sequence, task);
+            }
+        });
     }
 
     /**
@@ -392,17 +420,17 @@ public final class ClientCore implements AutoCloseable {
 
     /** Returns the latest known shard table, or null if none has been received. */
     public @Nullable ShardTable table() {
-        return view.table();
+        return view.table;
     }
 
     /** Returns the last known address of each member, by node id. */
     public Map<Integer, String> memberEndpoints() {
-        return view.memberEndpoints();
+        return view.memberEndpoints;
     }
 
     /** Returns the last known member ids, in ascending order. */
     public List<Integer> memberIds() {
-        return view.memberIds();
+        return view.memberIds;
     }
 
     /** Returns the metadata group's last known leader, or -1. */
@@ -464,5 +492,130 @@ public final class ClientCore implements AutoCloseable {
         runner.close(
                 CLOSE_RETRY_MS,
                 thread -> LOG.warn("Client polling thread has not stopped: state={}", thread.getState()));
+    }
+
+    /**
+     * The polling thread's duty cycle: polls replies, accepts submissions, maintains sessions, sends requests and checks
+     * deadlines.
+     */
+    final class ClientAgent implements Agent {
+        /**
+         * Large enough to drain the replies to a full write window in one cycle. A lower limit would send the subsequent
+         * writes in smaller bursts, causing more fsyncs on every node.
+         */
+        private static final int FRAGMENT_LIMIT = WriteWindow.LENGTH;
+
+        private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+        /** Time after the first session in which those with the other members normally open. */
+        private static final long CONNECT_PERIOD_NS = TimeUnit.SECONDS.toNanos(1);
+
+        /** Number of unanswered writes from which further ones are batched. */
+        private static final int BATCHING_WRITES = 4;
+
+        private long nextTickNs = clock.nanoTime();
+        private long connectedNs = nextTickNs;
+        private volatile boolean isIdle;
+
+        /**
+         * Whether a new write may wait until the next reply wakes this thread, or its park of at most a millisecond
+         * ends. As in Nagle's algorithm (RFC 896), writes then share a datagram and a wakeup of the leader.
+         */
+        private volatile boolean isBatchingWrites;
+
+        @Override
+        @HotPath
+        public int doWork() {
+            long nowNs = clock.nanoTime();
+            replies.nowNs(nowNs);
+            int work = network.poll(replies, FRAGMENT_LIMIT);
+            for (RequestSlot slot = submissions.poll(); slot != null; slot = submissions.poll()) {
+                requests.start(slot, nowNs);
+                work++;
+            }
+            work += retryQueue.doWork(nowNs);
+            work += sessions.doWork(nowNs);
+            work += requests.sendReady(nowNs);
+            if (nowNs - nextTickNs >= 0) {
+                nextTickNs = nowNs + TICK_NS;
+                requests.tick(nowNs);
+                if (network.isFailed()) {
+                    requests.failAll(
+                            ErrorCode.IO_FAILURE, "the connection to the media driver was lost; create a new client");
+                }
+            }
+            updateIdleState(nowNs);
+            boolean isBatchingNow = requests.pendingWrites() >= BATCHING_WRITES;
+            if (isBatchingNow != isBatchingWrites) {
+                isBatchingWrites = isBatchingNow;
+                // Forces another duty cycle, for a write that was submitted without a wakeup during this one.
+                work++;
+            }
+            return work;
+        }
+
+        @HotPath
+        private void updateIdleState(long nowNs) {
+            if (!view.firstSession.isDone()) {
+                connectedNs = nowNs;
+            }
+            boolean isIdleNow = pool.inUse() == 0 && retryQueue.isEmpty() && nowNs - connectedNs >= CONNECT_PERIOD_NS;
+            if (isIdleNow != isIdle) {
+                isIdle = isIdleNow;
+            }
+        }
+
+        @Override
+        public void onClose() {
+            view.isTerminated = true;
+            // A callback that throws must not prevent other requests from failing or the driver from closing.
+            try {
+                drainAfterClose();
+            } finally {
+                try {
+                    failInFlight();
+                } finally {
+                    sessions.close();
+                    network.close();
+                }
+            }
+        }
+
+        /**
+         * Fails all queued retries and submissions. Also called by application threads whose submission races with close.
+         */
+        synchronized void drainAfterClose() {
+            try {
+                retryQueue.runAll();
+            } finally {
+                failSubmissions();
+            }
+        }
+
+        /** Shares the lock of {@link #drainAfterClose}, so that reply handlers never run concurrently. */
+        private synchronized void failInFlight() {
+            requests.failAll(
+                    ErrorCode.CLIENT_CLOSED,
+                    "the client was closed while the request was in flight; its outcome is unknown");
+        }
+
+        private void failSubmissions() {
+            List<ReplyHandler> handlers = new ArrayList<>();
+            for (RequestSlot slot = submissions.poll(); slot != null; slot = submissions.poll()) {
+                handlers.add(slot.requireHandler());
+                // Release the slot so that callers blocked on the pool wake up and detect the close.
+                requests.release(slot);
+            }
+            CallbackInvoker.invokeAll(
+                    handlers.size(),
+                    i -> handlers.get(i)
+                            .onError(new GrapeException(
+                                    ErrorCode.CLIENT_CLOSED, "the client is closed; nothing was sent")));
+        }
+
+        @Override
+        public String roleName() {
+            return "grape-client";
+        }
     }
 }

@@ -17,39 +17,16 @@ final class ClientView {
     /** Completes with the first shard table. */
     final CompletableFuture<ShardTable> firstTable = new CompletableFuture<>();
 
-    private volatile @Nullable ShardTable table;
+    volatile @Nullable ShardTable table;
     volatile int maxMessageLength = Integer.MAX_VALUE;
     volatile int maxBatchPoints = Integer.MAX_VALUE;
     volatile int connectedNodeId = LeaderTracker.UNKNOWN;
-    private volatile List<Integer> memberIds = List.of();
-    private volatile Map<Integer, String> memberEndpoints = Map.of();
+    volatile List<Integer> memberIds = List.of();
+    volatile Map<Integer, String> memberEndpoints = Map.of();
     volatile boolean isTerminated;
-
-    /** Installs a shard table if it is newer than the current one. Called on the polling thread. */
-    void install(ShardTable candidate) {
-        ShardTable current = table;
-        if (current == null || candidate.epoch() > current.epoch()) {
-            table = candidate;
-            firstTable.complete(candidate);
-        }
-    }
-
-    /** Returns the latest known shard table, or null if none has been received. */
-    @Nullable
-    ShardTable table() {
-        return table;
-    }
 
     void members(Map<Integer, String> endpoints) {
         memberEndpoints = Map.copyOf(new TreeMap<>(endpoints)); // Agrona's maps reuse their entries
         memberIds = memberEndpoints.keySet().stream().sorted().toList();
-    }
-
-    Map<Integer, String> memberEndpoints() {
-        return memberEndpoints;
-    }
-
-    List<Integer> memberIds() {
-        return memberIds;
     }
 }

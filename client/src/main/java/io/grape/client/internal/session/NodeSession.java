@@ -1,10 +1,10 @@
 package io.grape.client.internal.session;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.FragmentDecoder;
 import io.grape.codecs.sbe.SessionEventDecoder;
+import io.grape.common.MemoryBudget;
 import io.grape.platform.HotPath;
 import io.grape.transport.MessageAssembler;
 import io.grape.transport.SendOutcome;

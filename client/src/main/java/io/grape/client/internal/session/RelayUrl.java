@@ -2,6 +2,8 @@ package io.grape.client.internal.session;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.ModelException;
+import io.grape.model.json.Trees;
 import io.grape.transport.RelayProtocol;
 import java.net.ConnectException;
 import java.net.ProtocolException;
@@ -114,10 +116,7 @@ public final class RelayUrl {
         int status = response.statusCode();
         String body = Objects.toString(response.body(), "");
         // A proxy's HTML page, or a list of other routes, says no more than the status.
-        String answer = "HTTP " + status
-                + (body.contains("<") || status == 404
-                        ? ""
-                        : quote(body.replaceFirst(".*\"error\":\"(.*)\"},\"time\".*", "$1")));
+        String answer = "HTTP " + status + (body.contains("<") || status == 404 ? "" : quote(errorMessage(body)));
         if (status == 429 || status >= 500) {
             return error(
                     ErrorCode.TIMED_OUT, answer + "; check that a node is running behind this address, or retry later");
@@ -137,10 +136,18 @@ public final class RelayUrl {
             case 400 -> "try " + otherScheme() + ", and check that any proxy passes WebSocket upgrades";
             case 426 -> "see docs/how-to/security.md#reach-a-cluster-through-one-http-port";
             default ->
-                "check the path prefix. Qdrant and nodes before Grape 0.5 have no " + RelayProtocol.PATH
-                        + "; reach such a node at its UDP host:port, and copy from Qdrant with 'grape migrate'";
+                "check the path prefix. Qdrant has no " + RelayProtocol.PATH + "; copy from it with 'grape migrate'";
         };
         return error(ErrorCode.INVALID_CONFIGURATION, answer + "; " + advice);
+    }
+
+    /** Returns the message of a node's JSON error, or else the whole body. */
+    private static String errorMessage(String body) {
+        try {
+            return Trees.fromJson(body).at("/status/error").asString(body);
+        } catch (ModelException notJson) {
+            return body;
+        }
     }
 
     /** Returns the error for a server that does not respond. */

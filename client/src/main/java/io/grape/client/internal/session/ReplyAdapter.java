@@ -63,13 +63,13 @@ final class ReplyAdapter implements MessageHandler {
     @HotPath
     public boolean onMessage(DirectBuffer buffer, int offset, int length, int aeronSessionId) {
         if (FrameValidator.validate(buffer, offset, length) != ErrorCode.OK) {
-            onInvalidFrame(buffer, offset, length);
+            malformedReplies.getAndIncrement();
             return true;
         }
         header.wrap(buffer, offset);
         int templateId = header.templateId();
         switch (templateId) {
-            case RouteReplyDecoder.TEMPLATE_ID -> onRoutes(buffer, offset, length);
+            case RouteReplyDecoder.TEMPLATE_ID -> onRoutes(buffer, offset);
             case StatusReplyDecoder.TEMPLATE_ID -> onStatus(buffer, offset, length);
             case FragmentDecoder.TEMPLATE_ID ->
                 sessions.onFragment(fragment.wrapAndApplyHeader(buffer, offset, header), nowNs, onAssembled);
@@ -84,17 +84,6 @@ final class ReplyAdapter implements MessageHandler {
             default -> onOperationReply(templateId, buffer, offset, length);
         }
         return true;
-    }
-
-    private void onInvalidFrame(DirectBuffer buffer, int offset, int length) {
-        malformedReplies.getAndIncrement();
-        // In every release, a SessionEvent starts with the correlation id.
-        if (FrameValidator.isFromOlderRelease(buffer, offset, length)
-                && header.wrap(buffer, offset).templateId() == SessionEventDecoder.TEMPLATE_ID
-                && length >= MessageHeaderDecoder.ENCODED_LENGTH + Long.BYTES) {
-            sessions.onOlderNode(
-                    sessionEvent.wrapAndApplyHeader(buffer, offset, header).correlationId(), nowNs);
-        }
     }
 
     @HotPath
@@ -143,13 +132,12 @@ final class ReplyAdapter implements MessageHandler {
     }
 
     /** Updates the group leaders, and the shard table if the reply contains a newer one. */
-    private void onRoutes(DirectBuffer buffer, int offset, int length) {
+    private void onRoutes(DirectBuffer buffer, int offset) {
         routeReply.wrapAndApplyHeader(buffer, offset, header);
         sessions.recordActivity(routeReply.sessionId(), nowNs);
         if (!sessions.isConfirmed(routeReply.sessionId())) {
             return;
         }
-        boolean isCallerRequest = routeReply.correlationId() != SessionMessages.PING_CORRELATION_ID;
         for (RouteReplyDecoder.GroupsDecoder group : routeReply.groups()) {
             requests.onKnownIndex(group.groupId(), Math.max(0, group.commitIndex()));
             sessions.onLeaderHint(group.groupId(), group.leaderNodeId(), group.leaderTerm());
@@ -162,9 +150,6 @@ final class ReplyAdapter implements MessageHandler {
         ShardTable table = isNewer ? ShardTableCodec.decode(routeReply, known) : null;
         if (table != null) {
             sessions.onTable(table);
-        }
-        if (isCallerRequest) {
-            onReply(RouteReplyDecoder.TEMPLATE_ID, buffer, offset, length);
         }
     }
 

@@ -108,11 +108,6 @@ public final class RequestSlot {
         this.index = index;
     }
 
-    /** Returns the slot's zero-based index in its pool. */
-    public int index() {
-        return index;
-    }
-
     /** Returns the buffer in which to encode the request, with its message header at offset 0. */
     public MutableDirectBuffer buffer() {
         return buffer;

@@ -6,6 +6,7 @@ import io.grape.codecs.RequestField;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * changes until it is committed, is rejected or times out, so that the cluster can deduplicate the attempts. Writes
  * are sent and resent in sequence order.
  */
-final class RequestTracker implements SessionPool.Listener {
+final class RequestTracker {
     private static final long PROBE_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long REROUTE_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int MAX_BACK_OFF_DOUBLINGS = 3;
@@ -41,9 +42,15 @@ final class RequestTracker implements SessionPool.Listener {
     private int readyReads;
     private long nowNs;
     private volatile IntFunction<@Nullable String> missingQuorum = groupId -> null;
-    private final KnownIndexes knownIndexes = new KnownIndexes();
+
+    /** The highest log index known to be committed, by group id. */
+    private long[] knownIndexes = new long[8];
+
+    /** If present, the indexes that were known to an earlier process, whose writes this one repeats. */
+    private volatile @Nullable IntToLongFunction replayedIndexes;
+
     private final RetryBudget retryBudget = new RetryBudget();
-    private final SlotRouter slotRouter;
+    private final SlotRouter slotRouter = new SlotRouter();
     private final AtomicLong resends = new AtomicLong();
     private final AtomicLong strayReplies = new AtomicLong();
 
@@ -52,15 +59,13 @@ final class RequestTracker implements SessionPool.Listener {
             RequestPool pool,
             SessionPool sessions,
             CorrelationIds correlationIds,
-            WriteWindow window,
-            SlotRouter slotRouter) {
+            WriteWindow window) {
         this.config = config;
-        this.slotRouter = slotRouter;
         this.pool = pool;
         this.sessions = sessions;
         this.correlationIds = correlationIds;
         this.window = window;
-        sessions.listener(this);
+        sessions.reportTo(this);
     }
 
     /** Starts tracking a submitted request. */
@@ -143,7 +148,7 @@ final class RequestTracker implements SessionPool.Listener {
         slot.isUnsentWrite = false;
         RequestFields.putLong(slot.buffer, RequestField.SEQUENCE, slot.sequence);
         // Set once per group: every retry must carry the same known index as the first attempt.
-        RequestFields.putLong(slot.buffer, RequestField.KNOWN_INDEX, knownIndexes.index(slot.groupId));
+        RequestFields.putLong(slot.buffer, RequestField.KNOWN_INDEX, knownIndex(slot.groupId));
         readyResends++;
         return trySend(slot);
     }
@@ -263,7 +268,7 @@ final class RequestTracker implements SessionPool.Listener {
             RequestFields.putLong(
                     slot.buffer,
                     RequestField.KNOWN_INDEX,
-                    knownIndexes.index(group)); // Safe: no attempt was applied in the new group.
+                    knownIndex(group)); // Safe: no attempt was applied in the new group.
         }
         correlationIds.assign(slot); // Ignore late rejections from the previous group.
         slot.groupId = group;
@@ -313,13 +318,27 @@ final class RequestTracker implements SessionPool.Listener {
 
     /** Thread-safe. */
     void replaySince(IntToLongFunction indexByGroup) {
-        knownIndexes.replaySince(indexByGroup);
+        replayedIndexes = indexByGroup;
     }
 
     /** Records a log index that a node reported as committed. */
     @HotPath
     void onKnownIndex(int groupId, long index) {
-        knownIndexes.advance(groupId, index);
+        if (groupId >= knownIndexes.length) {
+            knownIndexes = Arrays.copyOf(knownIndexes, Math.max(groupId + 1, knownIndexes.length * 2));
+        }
+        if (groupId >= 0 && index > knownIndexes[groupId]) {
+            knownIndexes[groupId] = index;
+        }
+    }
+
+    @HotPath
+    private long knownIndex(int groupId) {
+        IntToLongFunction replayed = replayedIndexes;
+        if (replayed != null) {
+            return replayed.applyAsLong(groupId);
+        }
+        return groupId >= 0 && groupId < knownIndexes.length ? knownIndexes[groupId] : 0;
     }
 
     /** Returns the in-flight request with this correlation id, or null if there is none. */
@@ -434,8 +453,8 @@ final class RequestTracker implements SessionPool.Listener {
         scheduleResend(slot, nowNs + REROUTE_DELAY_NS, false);
     }
 
-    @Override
-    public void onSessionOpened(NodeSession session) {
+    /** Called when a session opens or reopens. Requests previously sent on it may have been lost. */
+    void onSessionOpened(NodeSession session) {
         for (RequestSlot slot = pool.firstInFlight(); slot != null; slot = pool.nextInFlight(slot)) {
             if (slot.state == RequestSlot.State.SENT && session.equals(slot.session)) {
                 scheduleResend(slot, slot.sentNs, true);
@@ -443,8 +462,8 @@ final class RequestTracker implements SessionPool.Listener {
         }
     }
 
-    @Override
-    public void onLeaderChanged(int groupId) {
+    /** Called when a group's leader changes or becomes unknown. */
+    void onLeaderChanged(int groupId) {
         NodeSession leader = sessions.leader(groupId);
         if (leader == null) {
             return;
@@ -459,8 +478,8 @@ final class RequestTracker implements SessionPool.Listener {
         }
     }
 
-    @Override
-    public void onCredentialRejected(NodeSession session, Credential credential) {
+    /** Called when a node refuses to open a session with a key. */
+    void onCredentialRejected(NodeSession session, Credential credential) {
         for (RequestSlot slot = pool.firstInFlight(); slot != null; slot = pool.nextInFlight(slot)) {
             if (slot.state == RequestSlot.State.READY && credential.equals(slot.credential)) {
                 NodeSession target = route(slot);
@@ -471,8 +490,9 @@ final class RequestTracker implements SessionPool.Listener {
         }
     }
 
-    @Override
-    public @Nullable Credential bestCredential() {
+    /** Returns the key of an unfinished request that is most likely to open a session, or null if there is none. */
+    @Nullable
+    Credential bestCredential() {
         Credential best = null;
         for (RequestSlot slot = pool.firstInFlight(); slot != null; slot = pool.nextInFlight(slot)) {
             if (slot.credential != null && (best == null || slot.credential.failedConnects < best.failedConnects)) {

@@ -32,22 +32,6 @@ final class SessionPool {
 
     private static final long NO_TABLE = -1;
 
-    /** Tracks the requests, and receives the events that affect their routing. */
-    interface Listener {
-        /** Called when a session opens or reopens. Requests previously sent on it may have been lost. */
-        void onSessionOpened(NodeSession session);
-
-        /** Called when a group's leader changes or becomes unknown. */
-        void onLeaderChanged(int groupId);
-
-        /** Called when a node refuses to open a session with a key. */
-        void onCredentialRejected(NodeSession session, Credential credential);
-
-        /** Returns the key of an unfinished request that is most likely to open a session, or null if there is none. */
-        @Nullable
-        Credential bestCredential();
-    }
-
     private final SessionConfig config;
     private final ClientNetwork network;
     private final SessionMessages messages;
@@ -57,7 +41,7 @@ final class SessionPool {
     private final List<NodeSession> sessions = new ArrayList<>();
     private final ReplicaSelector selector = new ReplicaSelector(sessions);
     private final Int2ObjectHashMap<String> members = new Int2ObjectHashMap<>();
-    private @Nullable Listener listener;
+    private @Nullable RequestTracker requests;
     private long nextProbeNs;
     private boolean isStarted;
 
@@ -78,8 +62,9 @@ final class SessionPool {
         this.leaders = leaders;
     }
 
-    void listener(Listener value) {
-        listener = value;
+    /** Sets the receiver of the events that affect the routing of requests. */
+    void reportTo(RequestTracker tracker) {
+        requests = tracker;
     }
 
     private void start(long nowNs) {
@@ -97,7 +82,7 @@ final class SessionPool {
     }
 
     private long knownEpoch() {
-        ShardTable table = view.table();
+        ShardTable table = view.table;
         return table == null ? NO_TABLE : table.epoch();
     }
 
@@ -132,7 +117,7 @@ final class SessionPool {
 
     /** A shared client has no key of its own, and the one that opened its previous session may have been revoked. */
     private void chooseCredential(NodeSession session) {
-        Credential credential = listener == null ? null : listener.bestCredential();
+        Credential credential = requests == null ? null : requests.bestCredential();
         if (credential != null) {
             session.connectWith(credential);
         }
@@ -152,7 +137,7 @@ final class SessionPool {
     }
 
     private void invalidateLeader(NodeSession session) {
-        // The listener is not notified yet: pending requests are resent once a new leader is known.
+        // The tracker is not notified yet: pending requests are resent once a new leader is known.
         if (session.nodeId() != LeaderTracker.UNKNOWN && leaders.invalidate(session.nodeId())) {
             LOG.debug("Leader unreachable: nodeId={}", session.nodeId());
         }
@@ -206,17 +191,6 @@ final class SessionPool {
         }
     }
 
-    /** Fails a connection attempt that a node answered with an unsupported schema version. */
-    void onOlderNode(long correlationId, long nowNs) {
-        NodeSession session = byCorrelation(correlationId);
-        if (session != null) {
-            String message = "the node at " + session.endpoint()
-                    + " runs a Grape release before 0.4.0, which this client does not support;"
-                    + " use a client from the same release as the node";
-            reject(session, ErrorCode.UNSUPPORTED_VERSION, message, nowNs);
-        }
-    }
-
     private void onOpen(SessionEventDecoder event, long nowNs) {
         NodeSession session = byCorrelation(event.correlationId());
         if (session == null || session.state() == NodeSession.State.CLOSED || !checkCluster(session, event, nowNs)) {
@@ -246,8 +220,8 @@ final class SessionPool {
             updateMembers(event, nowNs);
             leaderChanged = leaders.tracker(LeaderCache.METADATA_GROUP).onLeaderHint(leaderNodeId, leaderTerm);
         }
-        if (isNew && listener != null) {
-            listener.onSessionOpened(session);
+        if (isNew && requests != null) {
+            requests.onSessionOpened(session);
         }
         if (leaderChanged) {
             notifyLeaderChanged(LeaderCache.METADATA_GROUP);
@@ -324,8 +298,8 @@ final class SessionPool {
 
     private void reject(NodeSession session, ErrorCode code, String message, long nowNs) {
         suspend(session, nowNs, "rejected");
-        if (code == ErrorCode.AUTHENTICATION_FAILED && listener != null) {
-            listener.onCredentialRejected(session, session.onCredentialRejected());
+        if (code == ErrorCode.AUTHENTICATION_FAILED && requests != null) {
+            requests.onCredentialRejected(session, session.onCredentialRejected());
         }
         boolean isPermanent = code == ErrorCode.AUTHENTICATION_FAILED
                 || code == ErrorCode.FORBIDDEN
@@ -366,7 +340,9 @@ final class SessionPool {
             // Wait for an IPC session to recover instead of falling back to UDP.
             boolean hasUsableSession = existing != null
                     && (existing.isOpen() || existing.endpoint().equals(ClientNetwork.IPC_ENDPOINT));
-            if (!hasUsableSession && byEndpoint(endpoint) == null && sessions.size() < MAX_SESSIONS) {
+            if (!hasUsableSession
+                    && sessions.size() < MAX_SESSIONS
+                    && sessions.stream().noneMatch(session -> session.endpoint().equals(endpoint))) {
                 open(endpoint, nowNs);
             }
         });
@@ -426,25 +402,28 @@ final class SessionPool {
         }
     }
 
+    /** Installs a shard table if it is newer than the current one. */
+    void onTable(ShardTable candidate) {
+        if (candidate.epoch() > knownEpoch()) {
+            view.table = candidate;
+            view.firstTable.complete(candidate);
+        }
+    }
+
     private void notifyLeaderChanged(int groupId) {
         LOG.debug(
                 "Leader changed: group={} nodeId={}",
                 groupId,
                 leaders.tracker(groupId).nodeId());
-        if (listener != null) {
-            listener.onLeaderChanged(groupId);
+        if (requests != null) {
+            requests.onLeaderChanged(groupId);
         }
-    }
-
-    /** Installs a shard table if it is newer than the current one. */
-    void onTable(ShardTable table) {
-        view.install(table);
     }
 
     /** Returns the latest known shard table, or null. */
     @Nullable
     ShardTable table() {
-        return view.table();
+        return view.table;
     }
 
     /** Requests a newer shard table from all nodes, because any single node may be lagging. */
@@ -471,7 +450,7 @@ final class SessionPool {
      */
     @Nullable
     NodeSession replica(int groupId) {
-        ShardTable table = view.table();
+        ShardTable table = view.table;
         NodeSession first = firstOpen();
         if (first == null || table == null || groupId == LeaderCache.METADATA_GROUP) {
             return first;
@@ -491,7 +470,7 @@ final class SessionPool {
 
     /** See {@link ReplicaSelector#acquire}. Also returns null if the client has no choice of replica. */
     ReplicaSelector.@Nullable Replica acquireReplica(int groupId, @Nullable NodeSession overloaded, long nowNs) {
-        ShardTable table = view.table();
+        ShardTable table = view.table;
         return table == null || config.pinned() ? null : selector.acquire(table, groupId, overloaded, nowNs);
     }
 
@@ -521,15 +500,6 @@ final class SessionPool {
     private @Nullable NodeSession byNode(int nodeId) {
         for (int i = 0; i < sessions.size(); i++) {
             if (sessions.get(i).nodeId() == nodeId) {
-                return sessions.get(i);
-            }
-        }
-        return null;
-    }
-
-    private @Nullable NodeSession byEndpoint(String endpoint) {
-        for (int i = 0; i < sessions.size(); i++) {
-            if (sessions.get(i).endpoint().equals(endpoint)) {
                 return sessions.get(i);
             }
         }

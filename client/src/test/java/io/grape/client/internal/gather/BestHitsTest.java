@@ -32,13 +32,14 @@ class BestHitsTest {
                         .wrap(id, 0)
                         .high(hit.id().high())
                         .low(hit.id().low());
-                best.add(new PointIdDecoder().wrap(id, 0), hit.score(), hit.version());
+                best.add(new PointIdDecoder().wrap(id, 0), hit.score(), hit.version(), key + 60);
             }
             best.removeDuplicates();
             int k = random.nextInt(1, 100);
             List<Hit> ranked = new ArrayList<>();
             for (int i = best.rank(k); i > 0; i--) {
                 best.next();
+                assertThat(best.payloadLength()).isEqualTo(best.version() + 60);
                 ranked.add(new Hit(new PointId(best.idHigh(), best.idLow()), best.score(), best.version()));
             }
             assertThat(ranked)

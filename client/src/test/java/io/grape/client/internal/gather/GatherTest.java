@@ -14,12 +14,14 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.SearchReplyEncoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
+import io.grape.model.schema.Metric;
 import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Test;
 class GatherTest {
     private static final ShardTable TABLE = InitialShardTable.of(16, 2, List.of(1));
 
+    private Metric repliedMetric;
     private final List<String> events = new ArrayList<>();
     private final ReplyHandler target = new ReplyHandler() {
         @Override
@@ -73,8 +76,7 @@ class GatherTest {
         return text.toString();
     }
 
-    private static byte[] searchReply(
-            int group, ShardCoverage coverage, long[] ids, float[] scores, int... sealedShards) {
+    private byte[] searchReply(int group, ShardCoverage coverage, long[] ids, float[] scores, int... sealedShards) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         SearchReplyEncoder reply = new SearchReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -95,7 +97,7 @@ class GatherTest {
         reply.indexesCount(0);
         reply.putSealedShards(sealed, 0, sealed.length)
                 .putPayloads(new byte[0], 0, 0)
-                .metric("DOT")
+                .metric(repliedMetric.name())
                 .strategy("graph");
         byte[] frame = new byte[reply.limit()];
         buffer.getBytes(0, frame);
@@ -106,9 +108,18 @@ class GatherTest {
         gather.part(part).onReply(templateId, new UnsafeBuffer(frame), 0, frame.length);
     }
 
+    private SearchGather search(boolean isLinearizable, int k, Metric metric) {
+        repliedMetric = metric;
+        return new SearchGather(target, coverage(isLinearizable)).reset(2, k, metric);
+    }
+
+    private static CoverageCheck coverage(boolean isLinearizable) {
+        return new CoverageCheck().reset(TABLE, ReadScope.ALL, new BitSet(), isLinearizable);
+    }
+
     @Test
     void mergesTopKAcrossGroups() {
-        SearchGather gather = new SearchGather(target).reset(TABLE, 2, 3, true, true);
+        SearchGather gather = search(true, 3, Metric.EUCLIDEAN);
         int template = SearchReplyDecoder.TEMPLATE_ID;
         deliver(gather, 0, template, searchReply(1, ShardCoverage.of(TABLE, 1), new long[] {1, 3, 5}, new float[] {
             1, 3, 5
@@ -119,7 +130,7 @@ class GatherTest {
 
     @Test
     void ranksHigherScoresFirstForSimilarityMetrics() {
-        SearchGather gather = new SearchGather(target).reset(TABLE, 2, 2, false, true);
+        SearchGather gather = search(true, 2, Metric.DOT);
         int template = SearchReplyDecoder.TEMPLATE_ID;
         deliver(gather, 1, template, searchReply(2, ShardCoverage.of(TABLE, 2), new long[] {2, 4}, new float[] {4, 2}));
         deliver(gather, 0, template, searchReply(1, ShardCoverage.of(TABLE, 1), new long[] {1}, new float[] {3}));
@@ -128,7 +139,7 @@ class GatherTest {
 
     @Test
     void rejectsIncompleteShardCoverage() {
-        SearchGather gather = new SearchGather(target).reset(TABLE, 2, 2, false, true);
+        SearchGather gather = search(true, 2, Metric.DOT);
         int template = SearchReplyDecoder.TEMPLATE_ID;
         ShardCoverage incompleteCoverage = ShardCoverage.of(TABLE.withOwner(2, 2), 1);
         deliver(gather, 0, template, searchReply(1, incompleteCoverage, new long[] {1}, new float[] {3}));
@@ -139,7 +150,7 @@ class GatherTest {
     @Test
     void linearizableSearchAcceptsNewerShardOwnership() {
         ShardTable newer = TABLE.withOwner(2, 2);
-        SearchGather gather = new SearchGather(target).reset(TABLE, 2, 2, false, true);
+        SearchGather gather = search(true, 2, Metric.DOT);
         int template = SearchReplyDecoder.TEMPLATE_ID;
         deliver(gather, 0, template, searchReply(1, ShardCoverage.of(newer, 1), new long[] {1}, new float[] {3}));
         deliver(gather, 1, template, searchReply(2, ShardCoverage.of(newer, 2), new long[] {2}, new float[] {4}));
@@ -149,7 +160,7 @@ class GatherTest {
     @Test
     void nonLinearizableSearchRequiresMatchingShardTable() {
         ShardTable newer = TABLE.withOwner(2, 2);
-        SearchGather gather = new SearchGather(target).reset(TABLE, 2, 2, false, false);
+        SearchGather gather = search(false, 2, Metric.DOT);
         int template = SearchReplyDecoder.TEMPLATE_ID;
         deliver(gather, 0, template, searchReply(1, ShardCoverage.of(newer, 1), new long[] {1}, new float[] {3}));
         deliver(gather, 1, template, searchReply(2, ShardCoverage.of(newer, 2), new long[] {2}, new float[] {4}));
@@ -160,7 +171,7 @@ class GatherTest {
     @Test
     void deduplicatesShardSealedInBothGroups() {
         ShardTable newer = TABLE.withOwner(2, 2);
-        SearchGather gather = new SearchGather(target).reset(TABLE, 2, 3, true, true);
+        SearchGather gather = search(true, 3, Metric.EUCLIDEAN);
         int template = SearchReplyDecoder.TEMPLATE_ID;
         byte[] sourceReply =
                 searchReply(1, ShardCoverage.of(TABLE, 1), new long[] {1, 7, 3}, new float[] {1, 2, 3}, 2, 4);
@@ -176,7 +187,7 @@ class GatherTest {
     @Test
     void rejectsOverlappingShardUnlessSealedInBothGroups() {
         ShardTable newer = TABLE.withOwner(2, 2);
-        SearchGather gather = new SearchGather(target).reset(TABLE, 2, 3, true, true);
+        SearchGather gather = search(true, 3, Metric.EUCLIDEAN);
         int template = SearchReplyDecoder.TEMPLATE_ID;
         deliver(gather, 0, template, searchReply(1, ShardCoverage.of(TABLE, 1), new long[] {1}, new float[] {1}, 2));
         deliver(gather, 1, template, searchReply(2, ShardCoverage.of(newer, 2), new long[] {2}, new float[] {2}));
@@ -233,7 +244,7 @@ class GatherTest {
 
     @Test
     void malformedReplyFailsRequest() {
-        SearchGather gather = new SearchGather(target).reset(TABLE, 2, 3, true, true);
+        SearchGather gather = search(true, 3, Metric.EUCLIDEAN);
         int template = SearchReplyDecoder.TEMPLATE_ID;
         byte[] frame = searchReply(1, ShardCoverage.of(TABLE, 1), new long[] {1}, new float[] {1});
         deliver(gather, 0, template, Arrays.copyOf(frame, frame.length - 40));

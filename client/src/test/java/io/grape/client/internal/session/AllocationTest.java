@@ -19,7 +19,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Map;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
+import org.agrona.concurrent.NoOpIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -103,27 +103,11 @@ class AllocationTest {
     private long nowNs;
 
     @Test
-    void writeDoesNotAllocateAfterWarmup() throws InterruptedException {
+    void writeDoesNotAllocateAfterWarmup() {
         EchoNetwork network = new EchoNetwork();
         SessionConfig config =
                 new SessionConfig(List.of("node1:9000"), 9, 1, 1_000_000_000, 4, false, new byte[0], false, false);
-        RequestPool pool = new RequestPool(4);
-        WriteWindow window = new WriteWindow(1);
-        CorrelationIds ids = new CorrelationIds(1);
-        ClientView view = new ClientView();
-        SessionPool sessions = new SessionPool(config, network, ids, view, new LeaderCache());
-        RequestTracker requests = new RequestTracker(config, pool, sessions, ids, window, new SlotRouter());
-        ManyToOneConcurrentArrayQueue<RequestSlot> submissions = new ManyToOneConcurrentArrayQueue<>(4);
-        ClientAgent agent = new ClientAgent(
-                network,
-                () -> nowNs,
-                submissions,
-                new RetryQueue(),
-                pool,
-                sessions,
-                requests,
-                new ReplyAdapter(sessions, requests),
-                view);
+        ClientCore core = new ClientCore(config, network, () -> nowNs, NoOpIdleStrategy.INSTANCE, 1);
         UpsertEncoder upsert = new UpsertEncoder();
         MessageHeaderEncoder header = new MessageHeaderEncoder();
         Counter counter = new Counter();
@@ -133,29 +117,23 @@ class AllocationTest {
             if (i == WARMUP_WRITES) {
                 allocatedBefore = threads.getCurrentThreadAllocatedBytes();
             }
-            RequestSlot slot = pool.acquire(0);
+            RequestSlot slot = core.acquire(0);
             upsert.wrapAndApplyHeader(slot.buffer(), 0, header).collectionId(1).dimension(1);
             upsert.pointsCount(0);
             upsert.putShardKey(network.reply, 0, 0)
                     .putVectorName(network.reply, 0, 0)
                     .putVectors(network.reply, 0, 0)
                     .putPayloads(network.reply, 0, 0);
-            slot.init(
-                    upsert.limit(),
-                    true,
-                    RequestSlot.LEADER,
-                    LeaderCache.METADATA_GROUP,
-                    counter,
-                    nowNs + 1_000_000_000);
-            submissions.offer(slot);
+            core.submit(
+                    slot, upsert.limit(), true, RequestSlot.LEADER, LeaderCache.METADATA_GROUP, counter, 1_000_000_000);
             for (int cycle = 0; cycle < 4; cycle++) {
                 nowNs += 10_000;
-                agent.doWork();
+                core.doWork();
             }
         }
         long allocated = threads.getCurrentThreadAllocatedBytes() - allocatedBefore;
         assertThat(counter.replies).isEqualTo(WARMUP_WRITES + MEASURED_WRITES);
-        assertThat(window.lastSequence()).isEqualTo(WARMUP_WRITES + MEASURED_WRITES);
+        assertThat(core.lastSequence()).isEqualTo(WARMUP_WRITES + MEASURED_WRITES);
         // Allow less than one byte per write, for allocations by the measurement itself and by JIT compilation.
         assertThat(allocated).isLessThan(MEASURED_WRITES);
     }

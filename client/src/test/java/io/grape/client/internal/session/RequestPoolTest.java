@@ -34,7 +34,7 @@ class RequestPoolTest {
 
         List<Integer> visited = new ArrayList<>();
         for (RequestSlot slot = pool.firstInFlight(); slot != null; slot = pool.nextInFlight(slot)) {
-            visited.add(slot.index());
+            visited.add(slot.index);
             pool.markCompleted(slot);
         }
 

@@ -40,7 +40,7 @@ class RequestTrackerTest {
         assertThat(write.index).isEqualTo(1);
         assertThat(read.isSuccess()).isTrue();
         assertThat(nodeRead.isSuccess()).isTrue();
-        assertThat(client.view.memberIds()).containsExactly(1, 2, 3);
+        assertThat(client.view.memberIds).containsExactly(1, 2, 3);
         assertThat(client.view.connectedNodeId).isEqualTo(1);
         assertThat(client.view.firstSession).isCompletedWithValue(1);
     }

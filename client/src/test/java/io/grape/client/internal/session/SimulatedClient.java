@@ -10,7 +10,7 @@ import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
 import java.util.List;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
+import org.agrona.concurrent.NoOpIdleStrategy;
 import org.jspecify.annotations.Nullable;
 
 /** The client's session layer without a polling thread. Tests drive its duty cycle in virtual time. */
@@ -66,17 +66,15 @@ final class SimulatedClient {
 
     final SimulatedCluster cluster;
     final RequestPool pool;
-    final WriteWindow window = new WriteWindow(1);
-    final LeaderCache leaders = new LeaderCache();
-    final LeaderTracker leader = leaders.tracker(LeaderCache.METADATA_GROUP);
-    final ClientView view = new ClientView();
+    final WriteWindow window;
+    final LeaderTracker leader;
+    final ClientView view;
     final SessionPool sessions;
     final RequestTracker requests;
     final ReplyAdapter replies;
-    final ClientAgent agent;
+    final ClientCore.ClientAgent agent;
     int groupId = LeaderCache.METADATA_GROUP;
-    private final ManyToOneConcurrentArrayQueue<RequestSlot> submissions =
-            new ManyToOneConcurrentArrayQueue<>(WriteWindow.LENGTH);
+    private final ClientCore core;
 
     SimulatedClient(SimulatedCluster cluster, int maxInFlight, boolean pinned) {
         this(
@@ -95,13 +93,15 @@ final class SimulatedClient {
 
     SimulatedClient(SimulatedCluster cluster, SessionConfig config) {
         this.cluster = cluster;
-        pool = new RequestPool(config.maxInFlight());
-        CorrelationIds ids = new CorrelationIds(12345);
-        sessions = new SessionPool(config, cluster, ids, view, leaders);
-        requests = new RequestTracker(config, pool, sessions, ids, window, new SlotRouter());
-        replies = new ReplyAdapter(sessions, requests);
-        agent = new ClientAgent(
-                cluster, () -> cluster.nowNs, submissions, new RetryQueue(), pool, sessions, requests, replies, view);
+        core = new ClientCore(config, cluster, () -> cluster.nowNs, NoOpIdleStrategy.INSTANCE, 12345);
+        pool = core.pool;
+        window = core.window;
+        view = core.view;
+        sessions = core.sessions;
+        requests = core.requests;
+        replies = core.replies;
+        agent = core.agent;
+        leader = core.leaders.tracker(LeaderCache.METADATA_GROUP);
     }
 
     /** Submits a write, or returns null if no slot is free. */
@@ -165,8 +165,7 @@ final class SimulatedClient {
             }
         };
         outcome.onOutcome = recordSequence;
-        slot.init(length, isWrite, target, groupId, outcome, cluster.nowNs + timeoutNs);
-        submissions.offer(slot);
+        core.submit(slot, length, isWrite, target, groupId, outcome, timeoutNs);
     }
 
     /** Runs duty cycles for the given duration of virtual time. */

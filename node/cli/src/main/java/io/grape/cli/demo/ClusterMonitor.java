@@ -9,7 +9,7 @@ import io.grape.client.admin.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -94,11 +94,11 @@ public final class ClusterMonitor {
     public NodeStatus awaitLeader(Duration timeout) {
         AtomicReference<NodeStatus> leader = new AtomicReference<>();
         Await.until("a leader", timeout, () -> {
-            for (NodeStatus status : statuses(METADATA_GROUP_ID)) {
-                if (status.isLeader() && (leader.get() == null || leader.get().term() < status.term())) {
-                    leader.set(status);
-                }
-            }
+            cluster.nodeIds().stream()
+                    .flatMap(nodeId -> status(nodeId).stream())
+                    .filter(NodeStatus::isLeader)
+                    .max(Comparator.comparingLong(NodeStatus::term))
+                    .ifPresent(leader::set);
             return leader.get() != null;
         });
         return leader.get();
@@ -158,13 +158,5 @@ public final class ClusterMonitor {
                         .anyMatch(replica -> replica.isLeader()
                                 && replica.commitIndex() == replica.lastIndex()
                                 && replica.commitIndex() == applied);
-    }
-
-    private List<NodeStatus> statuses(int groupId) {
-        List<NodeStatus> statuses = new ArrayList<>();
-        for (int nodeId : cluster.nodeIds()) {
-            status(nodeId, groupId).ifPresent(statuses::add);
-        }
-        return statuses;
     }
 }

@@ -2,6 +2,7 @@ package io.grape.cli.demo;
 
 import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.LocalCluster;
+import io.grape.cli.progress.LayoutPreview;
 import io.grape.cli.progress.MoveProgress;
 import io.grape.client.GrapeClient;
 import io.grape.client.LayoutChange;
@@ -30,7 +31,7 @@ record PartitionStep(LocalCluster cluster, GrapeClient client, DemoOutput out) {
 
         LayoutChange change = client.admin().partition();
         out.line("grape cluster partition");
-        change.preview().forEach(line -> out.line("  %s", line));
+        LayoutPreview.lines(change.preview()).forEach(line -> out.line("  %s", line));
         change.start();
         if (!MoveProgress.await(line -> out.line("  %s", line), TIMEOUT.toSeconds(), change::poll)) {
             throw new GrapeException(

@@ -30,7 +30,8 @@ public final class WriteStream implements AutoCloseable {
     private final long intervalNs;
     private final Thread writer = new Thread(this::writeUntilStopped, "write-stream");
     private final Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
-    private final AckTracker tracker = new AckTracker();
+    private final BitSet acknowledged = new BitSet();
+    private long unknown;
     private volatile boolean stopped;
     private volatile @Nullable RuntimeException writerFailure;
 
@@ -53,8 +54,8 @@ public final class WriteStream implements AutoCloseable {
     }
 
     /** Returns how many writes were acknowledged so far. */
-    public long acknowledgedCount() {
-        return tracker.count();
+    public synchronized long acknowledgedCount() {
+        return acknowledged.cardinality();
     }
 
     /** Stops writing, waits for in-flight writes and returns the acknowledged ids. */
@@ -77,12 +78,14 @@ public final class WriteStream implements AutoCloseable {
         if (failure != null) {
             throw failure;
         }
-        return tracker.ids();
+        synchronized (this) {
+            return (BitSet) acknowledged.clone();
+        }
     }
 
     /** Returns the number of writes that failed with an unknown outcome. */
-    public long unknownCount() {
-        return tracker.unknown();
+    public synchronized long unknownCount() {
+        return unknown;
     }
 
     /** Stops writing. */
@@ -125,39 +128,17 @@ public final class WriteStream implements AutoCloseable {
     private void write(PointBatch batch, int id) {
         int word = id % words.count();
         batch.clear().add(id, words.vector(word), words.payload(word));
-        var _ = client.bulk().upsertAsync(collection, batch).whenComplete((result, failure) -> {
-            if (failure == null) {
-                tracker.acknowledge(id);
-            } else {
-                tracker.fail();
-            }
-            permits.release();
-        });
+        var _ = client.bulk()
+                .upsertAsync(collection, batch)
+                .whenComplete((_, failure) -> onOutcome(id, failure == null));
     }
 
-    /** Records acknowledgements. Updated by the client's polling thread and read by the controlling thread. */
-    private static final class AckTracker {
-        private final BitSet ids = new BitSet();
-        private long unknown;
-
-        synchronized void acknowledge(int id) {
-            ids.set(id);
-        }
-
-        synchronized void fail() {
+    private synchronized void onOutcome(int id, boolean isAcknowledged) {
+        if (isAcknowledged) {
+            acknowledged.set(id);
+        } else {
             unknown++;
         }
-
-        synchronized long count() {
-            return ids.cardinality();
-        }
-
-        synchronized long unknown() {
-            return unknown;
-        }
-
-        synchronized BitSet ids() {
-            return (BitSet) ids.clone();
-        }
+        permits.release();
     }
 }

@@ -21,12 +21,11 @@ import java.util.function.IntFunction;
  *
  * <p>Point {@code i} must contain word {@code i % count}, as written by {@link WordLoader} and {@link WriteStream}. Not
  * thread-safe.
+ *
+ * @param payloads returns the expected payload for each word number
  */
-public final class WriteVerifier {
+public record WriteVerifier(WordVectors words, IntFunction<byte[]> payloads) {
     private static final int BATCH_SIZE = 200;
-
-    private final WordVectors words;
-    private final IntFunction<byte[]> payloads;
 
     /**
      * Verification result for one node.
@@ -45,12 +44,6 @@ public final class WriteVerifier {
     /** @param words vectors that were written */
     public WriteVerifier(WordVectors words) {
         this(words, words::payload);
-    }
-
-    /** Creates a verifier that expects the given payload for each word number. */
-    public WriteVerifier(WordVectors words, IntFunction<byte[]> payloads) {
-        this.words = words;
-        this.payloads = payloads;
     }
 
     /** Reads every id of {@code acknowledged} from {@code node}. */

@@ -14,26 +14,13 @@ import io.grape.model.schema.CollectionSchema;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Compares approximate searches on one dense vector of a collection with exact searches. Thread-safe. */
-public final class RecallMeter {
+/** Compares approximate top-{@code k} searches on the dense vector named {@code using} with exact searches. Thread-safe. */
+public record RecallMeter(CollectionClient collection, String using, Filter filter, int k) {
     private static final int MIN_EF = 16;
     private static final int MIN_STEPS = 6;
 
-    private final CollectionClient collection;
-    private final String using;
-    private final Filter filter;
-    private final int k;
-
     /** A query with the scores of its true neighbours, best first; at least one. */
     private record Truth(Vector query, List<Float> scores) {}
-
-    /** Creates a meter for top-{@code k} searches on the vector named {@code using}. */
-    public RecallMeter(CollectionClient collection, String using, Filter filter, int k) {
-        this.collection = collection;
-        this.using = using;
-        this.filter = filter;
-        this.k = k;
-    }
 
     /**
      * Measures exact search, the collection's default and several ef values, one search at a time.

@@ -8,25 +8,12 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The measurements of a {@link RecallMeter} and the ef that they suggest. Immutable. */
-public final class RecallReport {
+/** The measurements of a {@link RecallMeter} and the ef that they suggest. The steps are in ascending order of ef. */
+public record RecallReport(Setup setup, Measurement exact, Measurement current, List<Measurement> steps) {
     private static final double MAX_UNINDEXED_FRACTION = 0.05;
-
-    private final Setup setup;
-    private final Measurement exact;
-    private final Measurement current;
-    private final List<Measurement> steps;
 
     /** The conditions of the measurements; {@code sampled} means that the queries are synthetic. */
     record Setup(String collection, long points, long unindexed, int queries, boolean sampled, int k, double target) {}
-
-    /** The steps are in ascending order of ef. */
-    RecallReport(Setup setup, Measurement exact, Measurement current, List<Measurement> steps) {
-        this.setup = setup;
-        this.exact = exact;
-        this.current = current;
-        this.steps = steps;
-    }
 
     /** Returns whether enough vectors are in the graph for a measurement to stay valid once indexing ends. */
     public static boolean isIndexed(long points, long unindexedVectors) {

@@ -96,7 +96,7 @@ public final class HealthMonitor implements Agent {
         this.slowNodes = sources.comparisons().slowNodes();
         this.clusterClock = sources.comparisons().clock();
         this.quorums = new QuorumWatch(groups.nodeId());
-        this.progress = new ProgressCheck(groups, sources.pipelines(), sources.admission(), sources.suspected(), links);
+        this.progress = new ProgressCheck(sources, links);
         this.storage = new StorageCheck(groups, sources.disk(), sources.limits());
         this.reports = new PeerReports(
                 groups, peers, sources.keysDigest(), Runtime.version().feature(), clock);

@@ -108,8 +108,7 @@ final class PeerReports {
             if (nowNs - report.receivedNs() >= EXPIRY_NS) {
                 return;
             }
-            // Release 0.4.0 does not report its JDK.
-            if (report.jdk() != jdk && report.jdk() != HealthReportDecoder.jdkNullValue()) {
+            if (report.jdk() != jdk) {
                 String own = "node " + self + " runs JDK " + jdk;
                 String other = "node " + peer + " runs JDK " + report.jdk();
                 String message = (self < peer ? own + " and " + other : other + " and " + own)

@@ -32,17 +32,12 @@ final class ProgressCheck {
 
     private record Subject(int nodeId, int groupId) {}
 
-    ProgressCheck(
-            HostedGroups groups,
-            List<PipelineProbe> pipelines,
-            DutyCycles admission,
-            Supplier<Set<Integer>> suspected,
-            LinkMonitor links) {
-        this.groups = groups;
-        this.pipelines = pipelines;
-        this.admission = admission;
+    ProgressCheck(HealthMonitor.Sources sources, LinkMonitor links) {
+        this.groups = sources.groups();
+        this.pipelines = sources.pipelines();
+        this.admission = sources.admission();
         this.layout = new PipelineLayout(pipelines.size() - 1);
-        this.suspected = suspected;
+        this.suspected = sources.suspected();
         this.links = links;
     }
 

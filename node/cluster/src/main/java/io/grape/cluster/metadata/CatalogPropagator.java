@@ -46,6 +46,7 @@ public final class CatalogPropagator implements PeriodicTask {
     private final PerReplica<HostedGroup, Target> targets;
     private final int shardCount;
     private final int groupCount;
+    private final Layout initialLayout;
     private final Proposer proposer;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(512);
     private long bootstrapProposedNs;
@@ -68,15 +69,20 @@ public final class CatalogPropagator implements PeriodicTask {
     /**
      * @param groups the groups hosted on this node
      * @param cluster state of the metadata group
+     * @param initialLayout the layout of a new cluster; one that starts with several groups cannot have full copies, and the
+     *     placement controller commits a fixed one later
      * @param proposer proposes the entries
      */
-    public CatalogPropagator(HostedGroups groups, ClusterState cluster, Proposer proposer) {
+    public CatalogPropagator(HostedGroups groups, ClusterState cluster, Layout initialLayout, Proposer proposer) {
         this.metadata = groups.metadata();
         this.cluster = cluster;
         this.targets = new PerReplica<>(groups::dataGroups, Target::new);
         this.shardCount = groups.router().table().shardCount();
         // Until bootstrap the router holds the initial table.
         this.groupCount = groups.router().table().groupCount() - 1;
+        boolean isCommitted =
+                initialLayout == Layout.PARTITIONED || (initialLayout == Layout.FULL_COPIES && groupCount == 1);
+        this.initialLayout = isCommitted ? initialLayout : Layout.AUTOMATIC;
         this.proposer = proposer;
     }
 
@@ -84,8 +90,9 @@ public final class CatalogPropagator implements PeriodicTask {
     @HotPath
     public int doWork(long nowNs) {
         int work = 0;
+        // A new leader must first apply the entries of earlier terms, which may include the bootstrap entry.
         if (!cluster.isBootstrapped()
-                && isReadyLeader(metadata)
+                && metadata.isReadyLeader()
                 && (cluster.layout() != layoutAtProposal || nowNs - bootstrapProposedNs >= RETRY_INTERVAL_NS)) {
             work += proposeBootstrap(nowNs);
         }
@@ -121,17 +128,10 @@ public final class CatalogPropagator implements PeriodicTask {
         return work;
     }
 
-    /** A new leader must first apply the entries of earlier terms, which may include the bootstrap entry. */
-    @HotPath
-    private static boolean isReadyLeader(HostedGroup group) {
-        return group.status().isLeader()
-                && group.appliedIndex().getAsLong() >= group.status().readyIndex();
-    }
-
-    /** The layout is committed first, because a cluster that is bootstrapped without one counts as created by 0.4. */
+    /** The layout is committed first, because placement begins with the bootstrap. The automatic one needs no entry. */
     private int proposeBootstrap(long nowNs) {
         Layout layout = cluster.layout();
-        boolean needsLayout = groupCount == 1 && layout == Layout.AUTOMATIC;
+        boolean needsLayout = layout == Layout.AUTOMATIC && initialLayout != Layout.AUTOMATIC;
         if (!(needsLayout ? offerLayout() : offerBootstrap())) {
             return 0;
         }
@@ -143,7 +143,10 @@ public final class CatalogPropagator implements PeriodicTask {
     private boolean offerLayout() {
         PlacementCommandEncoder command = new PlacementCommandEncoder()
                 .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
-                .action(PlacementAction.USE_FULL_COPIES);
+                .action(
+                        initialLayout == Layout.FULL_COPIES
+                                ? PlacementAction.USE_FULL_COPIES
+                                : PlacementAction.USE_PARTITIONS);
         command.nodesCount(0);
         return proposer.offer(metadata.groupId(), command.buffer(), command.limit());
     }

@@ -30,8 +30,7 @@ final class ClusterReplicas {
 
     ClusterReplicas(ShardTable initialTable) {
         this.replicaTable = new ReplicaTable(initialTable);
-        this.view = new ReplicaView(replicaTable.groups(), replicaTable.drains(), replicaTable.layout());
-        this.hash = Arrays.hashCode(replicaTable.encode());
+        publish();
     }
 
     ReplicaView view() {
@@ -107,6 +106,7 @@ final class ClusterReplicas {
             case USE_AUTOMATIC_LAYOUT -> replicaTable.setLayout(Layout.AUTOMATIC);
             case USE_FULL_COPIES -> replicaTable.setLayout(Layout.FULL_COPIES);
             case USE_PARTITIONS -> replicaTable.setLayout(Layout.PARTITIONED);
+            case USE_FIXED_GROUPS -> replicaTable.setLayout(Layout.FIXED);
             case DRAIN -> replicaTable.drain(new Drain(nodeId, toNodeId, flag));
             case CANCEL_DRAIN -> flag ? replicaTable.endAutomaticDrain(nodeId) : replicaTable.cancelDrain(nodeId);
             case CREATE_GROUP -> replicaTable.create(groupId, nodeId, nodes(command, ReplicaRole.WANTED));

@@ -1,7 +1,6 @@
 package io.grape.cluster.metadata;
 
 import io.grape.cluster.MemberConfig;
-import io.grape.codecs.FaultException;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.BootstrapClusterDecoder;
 import io.grape.codecs.sbe.ErrorCode;
@@ -12,7 +11,9 @@ import io.grape.codecs.sbe.PlacementCommandDecoder;
 import io.grape.codecs.sbe.RebalanceCommandDecoder;
 import io.grape.codecs.sbe.RegisterNodeDecoder;
 import io.grape.codecs.sbe.SetClusterUidDecoder;
+import io.grape.common.FaultException;
 import io.grape.platform.HotPath;
+import io.grape.reads.control.ClusterSummary;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardHash;
 import io.grape.shards.ShardRouter;
@@ -28,7 +29,6 @@ import io.grape.shards.replicas.Layout;
 import io.grape.shards.table.NodeSpec;
 import io.grape.store.events.StoreEvents;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.query.ClusterSummary;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -36,7 +36,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -275,7 +274,7 @@ public final class ClusterState implements ClusterSummary {
         ClusterState fork = assignment.groupCount() == table.groupCount()
                 ? recover(save())
                 : new ClusterState(new ShardRouter(assignment));
-        byte[] noMigrations = new MigrationTable().encode();
+        byte[] noMigrations = new MigrationTable(MigrationGuards.ALL).encode();
         fork.migrations.decode(new UnsafeBuffer(noMigrations), 0, noMigrations.length);
         fork.rebalance.finish(fork.rebalance.currentRun().runId());
         fork.bootstrapped = true;
@@ -486,7 +485,7 @@ public final class ClusterState implements ClusterSummary {
     /** Serializes the state deterministically. */
     public byte[] save() {
         ShardTable saved = table;
-        ByteCursor out = new ByteCursor(new ExpandableArrayBuffer(1024))
+        ByteCursor out = new ByteCursor()
                 .putInt(VERSION)
                 .putShort(bootstrapped ? 1 : 0)
                 .putShort(initialGroups)

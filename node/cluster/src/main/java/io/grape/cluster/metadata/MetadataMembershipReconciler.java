@@ -7,7 +7,6 @@ import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.Role;
 import io.grape.raft.core.membership.Membership;
 import io.grape.shards.replicas.ReplicaTable;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -150,8 +149,8 @@ public final class MetadataMembershipReconciler implements Agent {
 
     /** Adds the node as a learner, or promotes it if it already is one. */
     private static Membership addOrPromote(Membership members, int nodeId) {
-        List<Integer> voters = voters(members);
-        List<Integer> learners = learners(members);
+        List<Integer> voters = members.incomingVoters();
+        List<Integer> learners = members.learners();
         if (voters.contains(nodeId)) {
             return members;
         }
@@ -168,27 +167,11 @@ public final class MetadataMembershipReconciler implements Agent {
 
     /** Removes the node, unless it is the last voter. */
     private static Membership remove(Membership members, int nodeId) {
-        List<Integer> voters = voters(members);
-        List<Integer> learners = learners(members);
+        List<Integer> voters = members.incomingVoters();
+        List<Integer> learners = members.learners();
         boolean isMember = learners.remove(Integer.valueOf(nodeId))
                 || (voters.size() > 1 && voters.remove(Integer.valueOf(nodeId)));
         return isMember ? Membership.of(voters, learners) : members;
-    }
-
-    private static List<Integer> voters(Membership members) {
-        List<Integer> voters = new ArrayList<>();
-        for (int i = 0; i < members.incomingCount(); i++) {
-            voters.add(members.incoming(i));
-        }
-        return voters;
-    }
-
-    private static List<Integer> learners(Membership members) {
-        List<Integer> learners = new ArrayList<>();
-        for (int i = 0; i < members.learnerCount(); i++) {
-            learners.add(members.learner(i));
-        }
-        return learners;
     }
 
     @Override

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntHashSet;
@@ -67,6 +68,9 @@ public final class MigrationDriver implements PeriodicTask {
 
     private final CutoverBatcher cutoverBatcher = new CutoverBatcher(ProposedSteps.RETRY_INTERVAL_NS);
     private final Map<Integer, PendingMigrationRequest> pendingRequests = new HashMap<>();
+    /** When the start that each pending request asks for was last proposed, by shard. */
+    private final Map<Integer, Long> startProposedNs = new HashMap<>();
+
     private final ProposedSteps proposedSteps = new ProposedSteps();
     private final Map<Integer, MigrationWork> workByShard = new HashMap<>();
     /** The unfinished migrations as of the last poll. */
@@ -111,12 +115,13 @@ public final class MigrationDriver implements PeriodicTask {
      * replaces any pending request for the same shard.
      *
      * @param destination the destination group, or -1 to abort the current migration
-     * @param callback receives the outcome of an accepted request
+     * @param callback receives the outcome of an accepted request on this thread: OK once the metadata group has applied it,
+     *     or an error. After NOT_LEADER the outcome is unknown.
      * @return OK if accepted; NOT_LEADER if this node does not lead the metadata group; BACK_PRESSURE if the leader
      *     is not ready or the shard is migrating elsewhere; INVALID_CONFIGURATION if the shard or group does not
      *     exist
      */
-    public ErrorCode request(int shard, int destination, MigrationRequester.Callback callback) {
+    public ErrorCode request(int shard, int destination, Consumer<ErrorCode> callback) {
         ShardTable table = groups.router().table();
         if (shard < 0 || shard >= table.shardCount() || !isValidDestination(destination)) {
             return ErrorCode.INVALID_CONFIGURATION;
@@ -124,8 +129,7 @@ public final class MigrationDriver implements PeriodicTask {
         if (!groups.metadata().status().isLeader()) {
             return ErrorCode.NOT_LEADER;
         }
-        if (groups.metadata().appliedIndex().getAsLong()
-                < groups.metadata().status().readyIndex()) {
+        if (!groups.metadata().isReadyLeader()) {
             return ErrorCode.BACK_PRESSURE;
         }
         PendingMigrationRequest request =
@@ -134,8 +138,9 @@ public final class MigrationDriver implements PeriodicTask {
             return ErrorCode.BACK_PRESSURE;
         }
         PendingMigrationRequest previous = pendingRequests.put(shard, request);
+        startProposedNs.remove(shard);
         if (previous != null) {
-            previous.complete(ErrorCode.BACK_PRESSURE);
+            previous.callback().accept(ErrorCode.BACK_PRESSURE);
         }
         return ErrorCode.OK;
     }
@@ -207,12 +212,14 @@ public final class MigrationDriver implements PeriodicTask {
             boolean canProceed = isMetadataLeader && isValidDestination(request.destination());
             if (isDone || !canProceed) {
                 ErrorCode error = isMetadataLeader ? ErrorCode.INVALID_CONFIGURATION : ErrorCode.NOT_LEADER;
-                request.complete(isDone ? request.outcome(latestMigration(request.shard())) : error);
+                request.callback().accept(isDone ? request.outcome(latestMigration(request.shard())) : error);
                 return true;
             }
+            Long proposedNs = startProposedNs.get(request.shard());
             if (request.isAbort()) {
                 abortRequests.put(request.shard(), request.migrationId());
-            } else if (request.tryStartAttempt(nowNs, ProposedSteps.RETRY_INTERVAL_NS)) {
+            } else if (proposedNs == null || nowNs - proposedNs >= ProposedSteps.RETRY_INTERVAL_NS) {
+                startProposedNs.put(request.shard(), nowNs);
                 proposer.proposeStart(request.shard(), request.migrationId(), request.source(), request.destination());
             }
             return false;
@@ -317,7 +324,9 @@ public final class MigrationDriver implements PeriodicTask {
             copies.stop(entry.shard());
             return 0;
         }
-        if (isReadyLeader(destination.localGroup())) {
+        // A new leader knows its free capacity only after it has applied the chunks of earlier terms.
+        HostedGroup local = destination.localGroup();
+        if (local != null && local.isReadyLeader()) {
             int work = copies.send(entry, export.source(), export.digest(), destination, groups.nodeId(), nowNs);
             // VERIFY follows the last chunk in the same log, so there is no need to wait for the chunk to be applied.
             return copies.isFinalChunkProposed(entry.shard())
@@ -472,13 +481,6 @@ public final class MigrationDriver implements PeriodicTask {
         return true;
     }
 
-    /** A new leader knows its free capacity only after it has applied the chunks of earlier terms. */
-    private static boolean isReadyLeader(@Nullable HostedGroup group) {
-        return group != null
-                && group.status().isLeader()
-                && group.appliedIndex().getAsLong() >= group.status().readyIndex();
-    }
-
     /** A new group starts at the baseline feature version, and must catch up before it receives a shard. */
     private boolean hasCurrentFeatures(int groupId) {
         HostedGroup group = groups.get(groupId);
@@ -507,14 +509,13 @@ public final class MigrationDriver implements PeriodicTask {
             peers.onReport(message, offset);
             return true;
         }
-        int groupId = peers.destinationOf(message, offset);
-        HostedGroup group = groupId < 0 ? null : groups.get(groupId);
-        if (group == null || !isReadyLeader(group) || !hasCapacity(group.data())) {
+        HostedGroup group = peers.destinationOf(message, offset);
+        if (group == null || !group.isReadyLeader() || !hasCapacity(group.data())) {
             // The sender restarts the round, unless the next poll rejects the copy.
             return true;
         }
         boolean isSealed = sealedShards.contains(peers.shardOf(message, offset));
         return (meter.throttle().tryAcquireInbound(length, nowNs) || isSealed)
-                && proposer.forward(groupId, message, offset, length);
+                && proposer.forward(group.groupId(), message, offset, length);
     }
 }

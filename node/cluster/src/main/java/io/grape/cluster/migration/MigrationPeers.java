@@ -189,7 +189,7 @@ final class MigrationPeers {
                 && (id < last.migrationId()
                         || (id == last.migrationId()
                                 && index < last.observation().appliedIndex()));
-        if (isStale || !isActive(decoder.shard(), id)) {
+        if (isStale || active(decoder.shard(), id) == null) {
             return;
         }
         int length = decoder.viewLength();
@@ -210,32 +210,26 @@ final class MigrationPeers {
                 key, new ReceivedReport(id, newestTerm, new ShardObservation(null, leader, index, revision, views)));
     }
 
-    /** Returns false for a migration that has finished or whose start has not been applied locally. */
-    private boolean isActive(int shard, long migrationId) {
+    /** Returns null for a migration that has finished or whose start has not been applied locally. */
+    private MigrationTable.@Nullable Entry active(int shard, long migrationId) {
         for (MigrationTable.Entry entry : cluster.activeMigrations()) {
-            if (entry.shard() == shard) {
-                return entry.migration().migrationId() == migrationId;
+            if (entry.shard() == shard && entry.migration().migrationId() == migrationId) {
+                return entry;
             }
         }
-        return false;
+        return null;
     }
 
     /**
-     * Returns the destination group of a received chunk, or -1 if this node does not lead it or the migration has
+     * Returns the destination group of a received chunk, or null if this node does not lead it or the migration has
      * ended.
      */
-    int destinationOf(DirectBuffer message, int offset) {
+    @Nullable
+    HostedGroup destinationOf(DirectBuffer message, int offset) {
         chunk.wrapAndApplyHeader(message, offset, header);
-        for (MigrationTable.Entry entry : cluster.activeMigrations()) {
-            if (entry.shard() == chunk.shard()) {
-                HostedGroup group = groups.get(entry.migration().destination());
-                boolean isAccepted = group != null
-                        && group.status().isLeader()
-                        && entry.migration().migrationId() == chunk.migrationId();
-                return isAccepted ? entry.migration().destination() : -1;
-            }
-        }
-        return -1;
+        MigrationTable.Entry entry = active(chunk.shard(), chunk.migrationId());
+        HostedGroup group = entry == null ? null : groups.get(entry.migration().destination());
+        return group != null && group.status().isLeader() ? group : null;
     }
 
     /** Returns the shard of a received chunk. */
@@ -245,13 +239,11 @@ final class MigrationPeers {
 
     /** Discards the reports of a finished migration. */
     void remove(MigrationTable.Entry entry) {
-        if (!receivedReports.isEmpty() || !sentReports.isEmpty()) {
-            long source = key(entry.migration().source(), entry.shard());
-            long destination = key(entry.migration().destination(), entry.shard());
-            receivedReports.remove(source);
-            receivedReports.remove(destination);
-            sentReports.remove(source);
-            sentReports.remove(destination);
-        }
+        long source = key(entry.migration().source(), entry.shard());
+        long destination = key(entry.migration().destination(), entry.shard());
+        receivedReports.remove(source);
+        receivedReports.remove(destination);
+        sentReports.remove(source);
+        sentReports.remove(destination);
     }
 }

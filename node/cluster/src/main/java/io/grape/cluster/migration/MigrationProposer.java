@@ -121,13 +121,12 @@ final class MigrationProposer {
                 .migrationId(migrationId)
                 .source(source)
                 .destination(destination);
-        int length = MessageHeaderEncoder.ENCODED_LENGTH + metadataEncoder.encodedLength();
-        return add(HostedGroups.METADATA, action.value(), length);
+        return add(HostedGroups.METADATA, action.value(), metadataEncoder.limit());
     }
 
     boolean proposeToGroup(int groupId, GroupMigrationAction action, MigrationTable.Entry entry, long shardEpoch) {
         encode(groupId, action, entry).shardEpoch(shardEpoch);
-        return addGroupCommand(groupId, action);
+        return add(groupId, action.value(), groupEncoder.limit());
     }
 
     /** In place, the seal is ignored if more than {@code maxChanges} changes follow {@code copiedIndex}. */
@@ -136,7 +135,7 @@ final class MigrationProposer {
         encode(groupId, GroupMigrationAction.SEAL, entry)
                 .sealedIndex(copiedIndex)
                 .rows(maxChanges);
-        return addGroupCommand(groupId, GroupMigrationAction.SEAL);
+        return add(groupId, GroupMigrationAction.SEAL.value(), groupEncoder.limit());
     }
 
     boolean proposePurgeRows(int groupId, long migrationId, PurgeScan scan) {
@@ -149,7 +148,7 @@ final class MigrationProposer {
                 .rows(source.sealedDigest().rows())
                 .digestHigh(source.sealedDigest().high())
                 .digestLow(source.sealedDigest().low());
-        return addGroupCommand(groupId, GroupMigrationAction.VERIFY);
+        return add(groupId, GroupMigrationAction.VERIFY.value(), groupEncoder.limit());
     }
 
     private GroupMigrationCommandEncoder encode(int groupId, GroupMigrationAction action, MigrationTable.Entry entry) {
@@ -166,10 +165,6 @@ final class MigrationProposer {
                 .rows(0)
                 .digestHigh(0)
                 .digestLow(0);
-    }
-
-    private boolean addGroupCommand(int groupId, GroupMigrationAction action) {
-        return add(groupId, action.value(), MessageHeaderEncoder.ENCODED_LENGTH + groupEncoder.encodedLength());
     }
 
     boolean proposeChunk(int groupId, ChunkHeader chunkHeader, DirectBuffer rows, int length) {

@@ -9,7 +9,6 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.migration.PurgeScan;
 import io.grape.store.migration.ShardScope;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
@@ -113,10 +112,7 @@ final class MigrationWork implements AutoCloseable {
             }
             return state == PurgeScan.State.FINISHED;
         } catch (VectorsException ex) {
-            if (ex.reason() != Reason.STORE_CLOSED
-                    && !group.state().quarantine().enterIfCorrupt(ex)) {
-                throw ex;
-            }
+            group.state().quarantine().absorb(ex);
             stopPurge();
             return false;
         }

@@ -3,29 +3,13 @@ package io.grape.cluster.migration;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.migration.MigrationRecord;
 import io.grape.shards.migration.MigrationTable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A request to start or abort a shard migration, held by the metadata leader until it is applied. */
-final class PendingMigrationRequest {
+record PendingMigrationRequest(int shard, int source, int destination, long migrationId, Consumer<ErrorCode> callback) {
     /** The destination value that requests an abort. */
     static final int ABORT = -1;
-
-    private final int shard;
-    private final int source;
-    private final int destination;
-    private final long migrationId;
-    private final MigrationRequester.Callback callback;
-    private boolean wasProposed;
-    private long proposedNs;
-
-    private PendingMigrationRequest(
-            int shard, int source, int destination, long migrationId, MigrationRequester.Callback callback) {
-        this.shard = shard;
-        this.source = source;
-        this.destination = destination;
-        this.migrationId = migrationId;
-        this.callback = callback;
-    }
 
     /**
      * Creates a request, or returns null if it conflicts with an unfinished migration of the shard.
@@ -35,11 +19,7 @@ final class PendingMigrationRequest {
      * @param owner the group that owns the shard
      */
     static @Nullable PendingMigrationRequest of(
-            int shard,
-            int destination,
-            MigrationTable.@Nullable Entry last,
-            int owner,
-            MigrationRequester.Callback callback) {
+            int shard, int destination, MigrationTable.@Nullable Entry last, int owner, Consumer<ErrorCode> callback) {
         long lastId = last == null ? 0 : last.migration().migrationId();
         if (last == null || last.isFinished()) {
             // The request is a no-op if there is nothing to abort or the destination already owns the shard.
@@ -52,22 +32,6 @@ final class PendingMigrationRequest {
         boolean isInProgress = last.migration().destination() == destination
                 && last.migration().state() != MigrationRecord.State.ABORTED;
         return isInProgress ? new PendingMigrationRequest(shard, owner, destination, lastId, callback) : null;
-    }
-
-    int shard() {
-        return shard;
-    }
-
-    int source() {
-        return source;
-    }
-
-    int destination() {
-        return destination;
-    }
-
-    long migrationId() {
-        return migrationId;
     }
 
     boolean isAbort() {
@@ -88,19 +52,5 @@ final class PendingMigrationRequest {
     ErrorCode outcome(MigrationTable.@Nullable Entry last) {
         boolean isAborted = last != null && last.migration().state() == MigrationRecord.State.ABORTED;
         return isAbort() && !isAborted ? ErrorCode.INVALID_CONFIGURATION : ErrorCode.OK;
-    }
-
-    /** Returns whether a first attempt or a retry is due, and if so records the attempt. */
-    boolean tryStartAttempt(long nowNs, long retryIntervalNs) {
-        boolean isDue = !wasProposed || nowNs - proposedNs >= retryIntervalNs;
-        if (isDue) {
-            wasProposed = true;
-            proposedNs = nowNs;
-        }
-        return isDue;
-    }
-
-    void complete(ErrorCode code) {
-        callback.onComplete(code);
     }
 }

@@ -6,7 +6,6 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.migration.ExportDigest;
 import io.grape.store.migration.ShardScope;
 import io.grape.vectors.model.DamagedPointException;
-import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -68,10 +67,7 @@ final class ShardExport implements AutoCloseable {
             nextDigestNs = nowNs + DAMAGE_RETRY_NS;
             LOG.debug("Shard digest waits for a damaged point: shard={}", shard, damage);
         } catch (VectorsException ex) {
-            if (ex.reason() != Reason.STORE_CLOSED
-                    && !source.state().quarantine().enterIfCorrupt(ex)) {
-                throw ex;
-            }
+            source.state().quarantine().absorb(ex);
         }
         return false;
     }

@@ -1,9 +1,9 @@
 package io.grape.cluster.monitor;
 
+import io.grape.common.config.Setting;
+import io.grape.common.config.Setting.OnJoin;
+import io.grape.common.config.Settings;
 import io.grape.shards.planner.PlannerLimits;
-import io.grape.store.config.Setting;
-import io.grape.store.config.Setting.OnJoin;
-import io.grape.store.config.Settings;
 
 /**
  * Settings for shard rebalancing and replica consistency checks.
@@ -36,11 +36,6 @@ public record BalanceSettings(
         int consistencyCheckSeconds,
 
         PlannerLimits limits) {
-    /** Uses the default planner limits. */
-    public BalanceSettings(boolean automatic, int mibPerSecond, int consistencyCheckSeconds) {
-        this(automatic, mibPerSecond, consistencyCheckSeconds, PlannerLimits.DEFAULT);
-    }
-
     /** Returns the defaults. */
     public static BalanceSettings defaults() {
         return Settings.defaults(BalanceSettings.class, PlannerLimits.DEFAULT);

@@ -133,9 +133,7 @@ public final class ClusterClock implements ReportPart {
 
     @Override
     public void read(LinkReportDecoder report, long nowNs) {
-        // A peer of release 0.4.0 deletes by its own clock anyway, so waiting for its upgrade would protect nothing.
-        boolean hasClock = report.wallClockMs() != LinkReportDecoder.wallClockMsNullValue();
-        long readingMs = hasClock ? report.wallClockMs() : wallClock.time();
+        long readingMs = report.wallClockMs();
         for (int i = 0; i < peers.size(); i++) {
             PeerClock peer = peers.get(i);
             if (peer.nodeId == report.sourceNodeId()) {

@@ -7,6 +7,7 @@ import io.grape.codecs.sbe.ShardLoadsEncoder;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.shards.load.ShardLoad;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -80,8 +81,7 @@ public final class ClusterLoads {
         if (leaderId != lastLeaderId) {
             lastLeaderId = leaderId;
             unchangedSample = null;
-            ShardLoad[] empty = LoadSampler.emptyLoads(reported.length);
-            System.arraycopy(empty, 0, reported, 0, reported.length);
+            Arrays.setAll(reported, shard -> ShardLoad.empty(shard, 0));
         }
         return leaderId < 0 || leaderId == nodeId ? 0 : sendReport(peers, leaderId, now);
     }
@@ -172,6 +172,11 @@ public final class ClusterLoads {
     /** Returns the combined local and reported loads, indexed by shard. Thread-safe. */
     public ShardLoad[] all() {
         ShardLoad[] sums = localLoads.get().clone();
+        int leaderId = leader.getAsInt();
+        if (leaderId >= 0 && leaderId != nodeId) {
+            // The reports that this node received as an earlier leader are no longer updated.
+            return sums;
+        }
         long sinceNs = nowNs - EXPIRY_NS;
         for (PeerLoadReport node : peerReports.values()) {
             for (int shard = 0; shard < sums.length; shard++) {

@@ -9,6 +9,7 @@ import io.grape.store.digest.ShardContents;
 import java.util.BitSet;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,16 +183,8 @@ final class GroupLoads {
         return new ShardLoad(
                 shard,
                 groupId,
-                new ShardLoad.Rates(
-                        shortRate(shard, LoadMetric.READS),
-                        shortRate(shard, LoadMetric.WRITES),
-                        shortRate(shard, LoadMetric.BYTES),
-                        shortRate(shard, LoadMetric.CPU_NS)),
-                new ShardLoad.Rates(
-                        longRate(shard, LoadMetric.READS),
-                        longRate(shard, LoadMetric.WRITES),
-                        longRate(shard, LoadMetric.BYTES),
-                        longRate(shard, LoadMetric.CPU_NS)),
+                rates(metric -> tracker.shortTermRate(shard, metric)),
+                rates(metric -> tracker.longTermRate(shard, metric)),
                 rowCount(rowCounts, shardContents, shard) - rowCounts.dropped(shard),
                 rowCounts.deleted(shard) + rowCounts.dropped(shard),
                 bytesPerRow == 0
@@ -199,11 +192,11 @@ final class GroupLoads {
                         : bytesPerRow * rowCount(rowCounts, shardContents, shard));
     }
 
-    double shortRate(int shard, LoadMetric metric) {
-        return tracker.shortTermRate(shard, metric);
-    }
-
-    double longRate(int shard, LoadMetric metric) {
-        return tracker.longTermRate(shard, metric);
+    private static ShardLoad.Rates rates(ToDoubleFunction<LoadMetric> rate) {
+        return new ShardLoad.Rates(
+                rate.applyAsDouble(LoadMetric.READS),
+                rate.applyAsDouble(LoadMetric.WRITES),
+                rate.applyAsDouble(LoadMetric.BYTES),
+                rate.applyAsDouble(LoadMetric.CPU_NS));
     }
 }

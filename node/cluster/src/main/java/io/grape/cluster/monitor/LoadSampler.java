@@ -3,6 +3,7 @@ package io.grape.cluster.monitor;
 import io.grape.shards.load.ShardLoad;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -66,9 +67,7 @@ final class LoadSampler {
 
     static ShardLoad[] emptyLoads(int shardCount) {
         ShardLoad[] empty = new ShardLoad[shardCount];
-        for (int shard = 0; shard < shardCount; shard++) {
-            empty[shard] = ShardLoad.empty(shard, 0);
-        }
+        Arrays.setAll(empty, shard -> ShardLoad.empty(shard, 0));
         return empty;
     }
 

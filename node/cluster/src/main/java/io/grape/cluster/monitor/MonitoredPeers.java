@@ -14,16 +14,14 @@ import java.util.function.LongSupplier;
 final class MonitoredPeers {
     private final HostedGroups groups;
     private final LongSupplier leaderChanges;
-    private final int nodeId;
     private Set<Integer> cachedPeers = Set.of();
     private long cachedLeaderChanges = -1;
     private long cachedEpoch;
 
     /** @param leaderChanges a counter that increases whenever a group's leader changes */
-    MonitoredPeers(HostedGroups groups, LongSupplier leaderChanges, int nodeId) {
+    MonitoredPeers(HostedGroups groups, LongSupplier leaderChanges) {
         this.groups = groups;
         this.leaderChanges = leaderChanges;
-        this.nodeId = nodeId;
     }
 
     Set<Integer> current() {
@@ -52,7 +50,7 @@ final class MonitoredPeers {
                 peers.addAll(group.members());
             }
         }
-        peers.removeIf(peer -> peer < 0 || peer == nodeId);
+        peers.removeIf(peer -> peer < 0 || peer == groups.nodeId());
         return peers;
     }
 }

@@ -11,7 +11,6 @@ import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.Role;
 import io.grape.shards.health.FailureDetector;
-import io.grape.shards.health.FailureDetectorConfig;
 import java.nio.ByteOrder;
 import java.util.HashSet;
 import java.util.Set;
@@ -52,12 +51,12 @@ public final class PeerHealthMonitor {
 
     /**
      * @param expectedPeers supplies the nodes from which traffic is expected
-     * @param config failure detector settings
+     * @param heartbeatNs the expected interval between messages
      * @param nowNs monotonic time in nanoseconds
      */
-    public PeerHealthMonitor(Supplier<Set<Integer>> expectedPeers, FailureDetectorConfig config, long nowNs) {
+    public PeerHealthMonitor(Supplier<Set<Integer>> expectedPeers, long heartbeatNs, long nowNs) {
         this.expectedPeers = expectedPeers;
-        this.detector = new FailureDetector(config, nowNs);
+        this.detector = new FailureDetector(heartbeatNs, nowNs);
         this.lastPollNs = nowNs;
         this.lastRefreshNs = nowNs - REFRESH_INTERVAL_NS;
     }

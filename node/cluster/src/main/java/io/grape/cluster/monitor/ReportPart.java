@@ -15,6 +15,6 @@ public interface ReportPart {
     /** Updates this node's state and writes its fields. Called up to four times per second, also without peers. */
     void write(LinkReportEncoder report, long nowNs);
 
-    /** Reads the fields of a report from one of the peers. They are null if it runs release 0.4.0. */
+    /** Reads the fields of a report from one of the peers. */
     void read(LinkReportDecoder report, long nowNs);
 }

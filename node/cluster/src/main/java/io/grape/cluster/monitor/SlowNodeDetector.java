@@ -174,12 +174,7 @@ public final class SlowNodeDetector implements ReportPart, PeriodicTask {
 
     @Override
     public void read(LinkReportDecoder report, long nowNs) {
-        // A peer of release 0.4.0 does not measure its wait, so it does not count as faster.
-        if (report.waitNs() == LinkReportDecoder.waitNsNullValue()) {
-            peerWaitsNs.remove(report.sourceNodeId());
-        } else {
-            peerWaitsNs.put(report.sourceNodeId(), Math.min(report.waitNs(), UNKNOWN - 1));
-        }
+        peerWaitsNs.put(report.sourceNodeId(), Math.min(report.waitNs(), UNKNOWN - 1));
         // A peer that only waits for its verdict to end is a better replica than a node that is slow now.
         boolean isFaster = cause != null
                 && peakWaitNs >= MIN_WAIT_NS

@@ -93,7 +93,7 @@ public final class JoinRequestHandler {
 
     @HotPath
     int completePending(boolean isLeader, long nowNs) {
-        return pending.isEmpty() ? 0 : pending.complete(cluster, isLeader, nowNs);
+        return pending.complete(cluster, isLeader, nowNs);
     }
 
     private int nextNodeId() {

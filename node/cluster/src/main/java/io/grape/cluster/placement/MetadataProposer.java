@@ -11,23 +11,12 @@ import org.agrona.DirectBuffer;
 /**
  * Proposes commands to the metadata group, locally if this node is its leader and otherwise by forwarding them to the
  * leader. Commands can be lost, so callers must retry. Confined to the ingress thread.
+ *
+ * @param metadata the local replica of the metadata group
+ * @param local proposes to groups that this node leads
+ * @param peers sends messages to other nodes
  */
-public final class MetadataProposer implements Proposer {
-    private final RaftGroup metadata;
-    private final Proposer local;
-    private final PeerSender peers;
-
-    /**
-     * @param metadata the local replica of the metadata group
-     * @param local proposes to groups that this node leads
-     * @param peers sends messages to other nodes
-     */
-    public MetadataProposer(RaftGroup metadata, Proposer local, PeerSender peers) {
-        this.metadata = metadata;
-        this.local = local;
-        this.peers = peers;
-    }
-
+public record MetadataProposer(RaftGroup metadata, Proposer local, PeerSender peers) implements Proposer {
     @Override
     @HotPath
     public boolean offer(int groupId, DirectBuffer command, int length) {

@@ -37,14 +37,15 @@ public final class PlacementCommands {
 
     /** Sets the target nodes of a group's replicas. */
     public boolean assign(ReplicaPlanner.Assignment assignment, boolean pinned) {
-        encodeFields(
-                PlacementAction.ASSIGN, pinned, assignment.groupId(), NO_NODE, NO_NODE, assignment.expectedIndex());
+        begin(PlacementAction.ASSIGN, assignment.groupId())
+                .configurationIndex(assignment.expectedIndex())
+                .isPinned(pinned ? BooleanType.TRUE : BooleanType.FALSE);
         return offerWithTargets(assignment.nodes());
     }
 
     /** Sets a planned target, which takes effect only if the group's target still equals {@code expectedTarget}. */
     public boolean assignIfUnchanged(ReplicaPlanner.Assignment assignment, List<Integer> expectedTarget) {
-        encodeFields(PlacementAction.ASSIGN, false, assignment.groupId(), NO_NODE, NO_NODE, assignment.expectedIndex());
+        begin(PlacementAction.ASSIGN, assignment.groupId()).configurationIndex(assignment.expectedIndex());
         PlacementCommandEncoder.NodesEncoder nodesEncoder =
                 command.nodesCount(assignment.nodes().size() + expectedTarget.size());
         assignment.nodes().forEach(node -> nodesEncoder.next().nodeId(node).role(ReplicaRole.WANTED));
@@ -54,13 +55,7 @@ public final class PlacementCommands {
 
     /** Sets the nodes that should hold a copy of a group without a vote. */
     public boolean assignNonVoters(ReplicaPlanner.Assignment assignment) {
-        encodeFields(
-                PlacementAction.ASSIGN_NON_VOTERS,
-                false,
-                assignment.groupId(),
-                NO_NODE,
-                NO_NODE,
-                assignment.expectedIndex());
+        begin(PlacementAction.ASSIGN_NON_VOTERS, assignment.groupId()).configurationIndex(assignment.expectedIndex());
         return offerWithTargets(assignment.nodes());
     }
 
@@ -70,9 +65,10 @@ public final class PlacementCommands {
             case AUTOMATIC -> PlacementAction.USE_AUTOMATIC_LAYOUT;
             case FULL_COPIES -> PlacementAction.USE_FULL_COPIES;
             case PARTITIONED -> PlacementAction.USE_PARTITIONS;
+            case FIXED -> PlacementAction.USE_FIXED_GROUPS;
         };
-        encodeFields(action, false, HostedGroups.METADATA, NO_NODE, NO_NODE, 0);
-        return offerWithoutNodes();
+        begin(action, HostedGroups.METADATA);
+        return offerWithTargets(List.of());
     }
 
     /** Reports the current membership of a group. The non-voters are among the learners. */
@@ -82,7 +78,7 @@ public final class PlacementCommands {
             List<Integer> voters,
             List<Integer> learners,
             List<Integer> nonVoters) {
-        encodeFields(PlacementAction.REPORT, false, groupId, NO_NODE, NO_NODE, configurationIndex);
+        begin(PlacementAction.REPORT, groupId).configurationIndex(configurationIndex);
         PlacementCommandEncoder.NodesEncoder nodesEncoder = command.nodesCount(voters.size() + learners.size());
         voters.forEach(node -> nodesEncoder.next().nodeId(node).role(ReplicaRole.VOTER));
         for (int node : learners) {
@@ -108,68 +104,60 @@ public final class PlacementCommands {
 
     /** Starts draining a node. */
     public boolean drain(Drain drain) {
-        encodeFields(
-                PlacementAction.DRAIN,
-                drain.isAutomatic(),
-                HostedGroups.METADATA,
-                drain.nodeId(),
-                drain.targetNodeId(),
-                0);
-        return offerWithoutNodes();
+        begin(PlacementAction.DRAIN, HostedGroups.METADATA)
+                .isPinned(drain.isAutomatic() ? BooleanType.TRUE : BooleanType.FALSE)
+                .nodeId(drain.nodeId())
+                .toNodeId(drain.targetNodeId());
+        return offerWithTargets(List.of());
     }
 
     /** Cancels a drain, making the node eligible for replicas again. */
     public boolean cancelDrain(int nodeId) {
-        return endDrain(nodeId, false);
+        begin(PlacementAction.CANCEL_DRAIN, HostedGroups.METADATA).nodeId(nodeId);
+        return offerWithTargets(List.of());
     }
 
     /** Ends the automatic drain of a node that is reachable again. A drain requested by an operator is unaffected. */
     public boolean endAutomaticDrain(int nodeId) {
-        return endDrain(nodeId, true);
-    }
-
-    private boolean endDrain(int nodeId, boolean onlyAutomatic) {
-        encodeFields(PlacementAction.CANCEL_DRAIN, onlyAutomatic, HostedGroups.METADATA, nodeId, NO_NODE, 0);
-        return offerWithoutNodes();
+        begin(PlacementAction.CANCEL_DRAIN, HostedGroups.METADATA)
+                .nodeId(nodeId)
+                .isPinned(BooleanType.TRUE);
+        return offerWithTargets(List.of());
     }
 
     /** Creates a group with the given home node. */
     public boolean createGroup(int groupId, int home, List<Integer> targetNodes) {
-        encodeFields(PlacementAction.CREATE_GROUP, false, groupId, home, NO_NODE, 0);
+        begin(PlacementAction.CREATE_GROUP, groupId).nodeId(home);
         return offerWithTargets(targetNodes);
     }
 
     /** Makes a node the home of an existing group. */
     public boolean adoptGroup(int groupId, int home) {
-        encodeFields(PlacementAction.ADOPT_GROUP, false, groupId, home, NO_NODE, 0);
-        return offerWithoutNodes();
+        begin(PlacementAction.ADOPT_GROUP, groupId).nodeId(home);
+        return offerWithTargets(List.of());
     }
 
     /** Proposes {@code RETIRE_GROUP}, {@code RESUME_GROUP} or {@code PARK_GROUP}. */
     public boolean changePhase(PlacementAction action, int groupId) {
-        encodeFields(action, false, groupId, NO_NODE, NO_NODE, 0);
-        return offerWithoutNodes();
+        begin(action, groupId);
+        return offerWithTargets(List.of());
     }
 
     /** Abandons a group that owns no shards, provided that its membership has not changed. */
     public boolean abandonGroup(GroupReplicas group) {
-        encodeFields(
-                PlacementAction.ABANDON_GROUP, false, group.groupId(), NO_NODE, NO_NODE, group.configurationIndex());
-        return offerWithoutNodes();
-    }
-
-    private void encodeFields(PlacementAction action, boolean flag, int groupId, int nodeId, int toNodeId, long index) {
-        command.wrapAndApplyHeader(buffer, 0, header)
-                .action(action)
-                .isPinned(flag ? BooleanType.TRUE : BooleanType.FALSE)
-                .groupId(groupId)
-                .nodeId(nodeId)
-                .toNodeId(toNodeId)
-                .configurationIndex(index);
-    }
-
-    private boolean offerWithoutNodes() {
+        begin(PlacementAction.ABANDON_GROUP, group.groupId()).configurationIndex(group.configurationIndex());
         return offerWithTargets(List.of());
+    }
+
+    /** Starts a command whose other fields are unset. */
+    private PlacementCommandEncoder begin(PlacementAction action, int groupId) {
+        return command.wrapAndApplyHeader(buffer, 0, header)
+                .action(action)
+                .isPinned(BooleanType.FALSE)
+                .groupId(groupId)
+                .nodeId(NO_NODE)
+                .toNodeId(NO_NODE)
+                .configurationIndex(0);
     }
 
     private boolean offerWithTargets(List<Integer> nodeIds) {
@@ -179,7 +167,6 @@ public final class PlacementCommands {
     }
 
     private boolean offer() {
-        int length = MessageHeaderEncoder.ENCODED_LENGTH + command.encodedLength();
-        return proposer.offer(HostedGroups.METADATA, buffer, length);
+        return proposer.offer(HostedGroups.METADATA, buffer, command.limit());
     }
 }

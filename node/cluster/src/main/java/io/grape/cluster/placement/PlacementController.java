@@ -5,6 +5,7 @@ import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.NodeRegistry;
 import io.grape.cluster.metadata.ReplicaView;
 import io.grape.cluster.rebalance.SettledStats;
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.PlacementAction;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftGroup;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Plans replica placement and the set of data groups on the metadata leader. A joining node receives replicas and,
- * depending on the {@link Layout} and the {@link GroupGrowth}, its own home group. A removed or drained node loses both. A node that stays
+ * depending on the committed {@link Layout}, its own home group. A removed or drained node loses both. A node that stays
  * unreachable is drained automatically if other nodes can host its replicas.
  *
  * <p>The controller has no persistent state. Proposals are conditional on the state from which they were derived, so
@@ -121,8 +122,8 @@ public final class PlacementController implements Agent {
 
     private int reconcile(long nowNs) {
         ReplicaView view = cluster.replicas();
-        if (view.layout() == Layout.FULL_COPIES && policy.growth() != GroupGrowth.MANUAL) {
-            return commands.setLayout(Layout.AUTOMATIC) ? 1 : 0;
+        if (policy.hasYetToFixGroups(view.layout()) && hosted.state().featureVersion() >= FeatureVersion.V6) {
+            return commands.setLayout(Layout.FIXED) ? 1 : 0;
         }
         List<Integer> nodes = cluster.nodes();
         List<Integer> unreachable = policy.unassignableNodes(metadata, view, nodes, nowNs);
@@ -167,7 +168,7 @@ public final class PlacementController implements Agent {
         for (ReplicaPlanner.Assignment assignment : plan.nextNonVoters(view.layout())) {
             work += commands.assignNonVoters(assignment) ? 1 : 0;
         }
-        if (policy.growth() != GroupGrowth.FIXED) {
+        if (!policy.keepsGroups(view.layout())) {
             work += retireGroups(view, nodes) + abandonGroups(view, nodes, nowNs);
             work += needsGroupPerNode(plan, view, nowNs) ? createGroup(plan, view) : rehomeOnlyGroup(plan, view);
         }
@@ -256,9 +257,7 @@ public final class PlacementController implements Agent {
         List<Integer> running = plan.eligibleNodes().stream()
                 .filter(node -> isRunning(node, nowNs))
                 .toList();
-        return policy.growth() == GroupGrowth.PER_NODE
-                || groups > 1
-                || ReplicaPlanner.outnumberReplicas(running.size(), policy.replicas());
+        return groups > 1 || ReplicaPlanner.outnumberReplicas(running.size(), policy.replicas());
     }
 
     /** A new leader regards every peer as recently active, so the peer must also have acknowledged an entry. */

@@ -6,6 +6,7 @@ import io.grape.cluster.metadata.ReplicaView;
 import io.grape.raft.core.RaftGroup;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.replicas.Layout;
 import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.store.group.HostedGroups;
 import java.util.List;
@@ -14,14 +15,24 @@ import java.util.List;
  * The placement settings that a node applies while it leads the metadata group.
  *
  * @param replicas replication factor, or {@link ReplicaPlanner#ALL_NODES}
- * @param growth when data groups are added
+ * @param initialLayout the layout with which this node bootstraps a new cluster
  * @param maxGroups highest group id; only tests set it below the limit of the shard table
  * @param replaceAfterNs time after which an unreachable node is drained, or 0 to disable automatic drains
  * @param electionTimeoutNs time within which a healthy node is expected to respond
  */
 public record PlacementPolicy(
-        int replicas, GroupGrowth growth, int maxGroups, long replaceAfterNs, long electionTimeoutNs) {
+        int replicas, Layout initialLayout, int maxGroups, long replaceAfterNs, long electionTimeoutNs) {
     private static final int UNREACHABLE_AFTER_TIMEOUTS = 100;
+
+    /** Returns whether data groups are never added or retired. */
+    boolean keepsGroups(Layout committed) {
+        return committed == Layout.FIXED || hasYetToFixGroups(committed);
+    }
+
+    /** A log cannot record fixed groups before feature version 6, which is activated only after the bootstrap. */
+    boolean hasYetToFixGroups(Layout committed) {
+        return initialLayout == Layout.FIXED && committed == Layout.AUTOMATIC;
+    }
 
     /** Creates a replica planner for the given cluster state. */
     ReplicaPlanner plan(ReplicaView view, List<Integer> nodes, List<Integer> unreachable, NodeRegistry registry) {

@@ -7,7 +7,6 @@ import io.grape.cluster.Proposer;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataMembershipReconciler;
 import io.grape.cluster.metadata.ReplicaView;
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ChangePlacementDecoder;
@@ -112,9 +111,7 @@ public final class PlacementRequestHandler implements AdminRequests {
         if (!metadata.status().isLeader()) {
             return ErrorCode.NOT_LEADER;
         }
-        return metadata.appliedIndex().getAsLong() < metadata.status().readyIndex()
-                ? ErrorCode.BACK_PRESSURE
-                : ErrorCode.OK;
+        return metadata.isReadyLeader() ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
     }
 
     @Override
@@ -158,7 +155,9 @@ public final class PlacementRequestHandler implements AdminRequests {
             case PARTITION, UNPARTITION -> {
                 Layout layout =
                         change.operation() == PlacementOperation.PARTITION ? Layout.PARTITIONED : Layout.FULL_COPIES;
-                rejection = validateLayout(layout);
+                rejection = policy.keepsGroups(cluster.layout())
+                        ? "cluster.groups fixes the number of data groups; restore a backup into a cluster without that setting"
+                        : null;
                 offered = rejection == null && commands.setLayout(layout);
                 isApplied = applied -> applied.layout() == layout;
             }
@@ -185,25 +184,7 @@ public final class PlacementRequestHandler implements AdminRequests {
     @HotPath
     public int doWork(long nowNs) {
         boolean isLeader = metadata.status().isLeader();
-        return joins.completePending(isLeader, nowNs)
-                + (pending.isEmpty() ? 0 : pending.complete(cluster.replicas(), isLeader, nowNs));
-    }
-
-    private @Nullable String validateLayout(Layout layout) {
-        int version = metadata.state().featureVersion();
-        if (version < FeatureVersion.V5) {
-            return "changing the layout needs feature version " + FeatureVersion.V5 + ", but the cluster has activated "
-                    + version + "; start every member with release 0.5 or later, and try again";
-        }
-        if (policy.growth() == GroupGrowth.FIXED) {
-            return "cluster.groups fixes the number of data groups; restore a backup into a cluster without that setting";
-        }
-        if (layout == Layout.PARTITIONED || policy.growth() == GroupGrowth.MANUAL) {
-            return null;
-        }
-        String setting =
-                policy.growth() == GroupGrowth.PER_NODE ? "cluster.groups: per-node" : "cluster.auto-partition";
-        return "the setting " + setting + " would partition the cluster again; restart every node without it";
+        return joins.completePending(isLeader, nowNs) + pending.complete(cluster.replicas(), isLeader, nowNs);
     }
 
     private static boolean isAssigned(ReplicaView view, ReplicaPlanner.Assignment assignment) {

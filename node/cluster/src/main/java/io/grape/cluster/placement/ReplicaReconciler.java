@@ -19,7 +19,6 @@ import io.grape.shards.replicas.ReplicaMover;
 import io.grape.shards.replicas.ReplicaStep;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.group.PerReplica;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -223,7 +222,7 @@ public final class ReplicaReconciler implements Agent {
         RaftGroup group = replica.group;
         long index = group.configurationIndex();
         Membership members = group.membership();
-        List<Integer> nonVoters = learners(members).stream()
+        List<Integer> nonVoters = members.learners().stream()
                 .filter(node -> placement.desiredNonVoters().contains(node) && hasCaughtUp(group, placement, node))
                 .toList();
         boolean isNews =
@@ -231,7 +230,8 @@ public final class ReplicaReconciler implements Agent {
         boolean isRetryTooEarly = replica.reportedIndex == index && nowNs - replica.reportedNs < RETRY_INTERVAL_NS;
         if (isNews
                 && !isRetryTooEarly
-                && commands.report(placement.groupId(), index, voters(members), learners(members), nonVoters)) {
+                && commands.report(
+                        placement.groupId(), index, members.incomingVoters(), members.learners(), nonVoters)) {
             replica.reportedIndex = index;
             replica.reportedNs = nowNs;
         }
@@ -309,8 +309,8 @@ public final class ReplicaReconciler implements Agent {
 
     private static GroupMembers members(RaftGroup group, long nowNs) {
         Membership members = group.membership();
-        List<Integer> learners = learners(members);
-        List<Integer> voters = voters(members);
+        List<Integer> learners = members.learners();
+        List<Integer> voters = members.incomingVoters();
         // Surplus voters are removed in list order. Put unreachable ones first, because the others may be needed for a
         // quorum.
         voters.sort(Comparator.comparing(node -> isReachable(group, node, nowNs)));
@@ -326,22 +326,6 @@ public final class ReplicaReconciler implements Agent {
     private static boolean isReachable(RaftGroup group, int nodeId, long nowNs) {
         return nodeId == group.config().nodeId()
                 || group.isRecentlyActive(nodeId, group.config().timing().electionTimeoutNs(), nowNs);
-    }
-
-    private static List<Integer> voters(Membership members) {
-        List<Integer> voters = new ArrayList<>();
-        for (int i = 0; i < members.incomingCount(); i++) {
-            voters.add(members.incoming(i));
-        }
-        return voters;
-    }
-
-    private static List<Integer> learners(Membership members) {
-        List<Integer> learners = new ArrayList<>();
-        for (int i = 0; i < members.learnerCount(); i++) {
-            learners.add(members.learner(i));
-        }
-        return learners;
     }
 
     @Override

@@ -123,20 +123,19 @@ public final class RebalanceController implements PeriodicTask {
     @HotPath
     public int doWork(long now) {
         nowNs = now;
-        return now - lastPollNs < POLL_INTERVAL_NS ? 0 : poll() + completePending();
-    }
-
-    private int completePending() {
-        return pending.isEmpty()
-                ? 0
-                : pending.complete(
-                        cluster.rebalance(), groups.metadata().status().isLeader(), nowNs);
+        if (now - lastPollNs < POLL_INTERVAL_NS) {
+            return 0;
+        }
+        return poll()
+                + pending.complete(
+                        cluster.rebalance(), groups.metadata().status().isLeader(), now);
     }
 
     private int poll() {
         lastPollNs = nowNs;
         trackGroups();
-        boolean isLeader = isReadyLeader();
+        // A new leader may have a stale plan until it has applied the entries of earlier terms.
+        boolean isLeader = groups.metadata().isReadyLeader();
         if (isLeader != wasLeader) {
             wasLeader = isLeader;
             cooldownStartNs = nowNs;
@@ -172,13 +171,6 @@ public final class RebalanceController implements PeriodicTask {
         }
     }
 
-    /** A new leader may have a stale plan until it has applied the entries of earlier terms. */
-    private boolean isReadyLeader() {
-        HostedGroup metadata = groups.metadata();
-        return metadata.status().isLeader()
-                && metadata.appliedIndex().getAsLong() >= metadata.status().readyIndex();
-    }
-
     private int execute(RebalanceRun run) {
         RebalanceProgress progress = progress(run);
         window.update(run.runId(), progress.count(MoveState.DONE), nowNs);
@@ -197,17 +189,15 @@ public final class RebalanceController implements PeriodicTask {
             Long requestedNs = requestedNsByShard.get(move.shard());
             if (requestedNs == null || nowNs - requestedNs >= RETRY_INTERVAL_NS) {
                 requestedNsByShard.put(move.shard(), nowNs);
-                started +=
-                        migrations.request(move.shard(), move.to(), MigrationRequester.Callback.NO_OP) == ErrorCode.OK
-                                ? 1
-                                : 0;
+                ErrorCode code = migrations.request(move.shard(), move.to(), _ -> {});
+                started += code == ErrorCode.OK ? 1 : 0;
             }
         }
         return started;
     }
 
     private RebalanceProgress progress(RebalanceRun run) {
-        ShardTable table = groups.router().table();
+        ShardTable table = cluster.table();
         int maxConcurrent = Math.min(window.limit(), settings.limits().maxConcurrentMoves(table.shardCount()));
         RebalanceProgress.ConcurrencyLimits limits =
                 new RebalanceProgress.ConcurrencyLimits(maxConcurrent, MAX_IN_FLIGHT_BYTES);
@@ -233,8 +223,7 @@ public final class RebalanceController implements PeriodicTask {
                     .filter(move -> cluster.replicas().isRetiring(move.from()))
                     .limit(Math.max(
                             MIN_DRAIN_BATCH,
-                            settings.limits()
-                                    .maxConcurrentMoves(groups.router().table().shardCount())))
+                            settings.limits().maxConcurrentMoves(cluster.table().shardCount())))
                     .toList();
             if (!drainMoves.isEmpty()) {
                 return startRun(drainMoves, plan) ? 1 : 0;
@@ -253,7 +242,7 @@ public final class RebalanceController implements PeriodicTask {
     }
 
     private ShardRebalancePlan plan(UnitStats shardStats) {
-        ShardTable table = groups.router().table();
+        ShardTable table = cluster.table();
         return ShardRebalancePlan.of(
                 table,
                 cluster.replicas().eligibleOwners(table),
@@ -301,7 +290,7 @@ public final class RebalanceController implements PeriodicTask {
         if (!groups.metadata().status().isLeader()) {
             return ErrorCode.NOT_LEADER;
         }
-        if (!isReadyLeader()) {
+        if (!groups.metadata().isReadyLeader()) {
             return ErrorCode.BACK_PRESSURE;
         }
         Requester requester = new Requester(request.sessionId(), request.correlationId(), sender);
@@ -351,7 +340,7 @@ public final class RebalanceController implements PeriodicTask {
     }
 
     private ErrorCode respond(Requester requester, RebalanceRun run, List<MoveState> states, String explanation) {
-        ShardTable table = groups.router().table();
+        ShardTable table = cluster.table();
         RebalanceReplyEncoder reply = new RebalanceReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .sessionId(requester.sessionId())

@@ -2,13 +2,18 @@ package io.grape.cluster.recovery;
 
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
-import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SetCatalogDecoder;
+import io.grape.common.FaultException;
+import io.grape.common.PrivateFiles;
+import io.grape.durability.checkpoint.CheckpointManifest;
+import io.grape.durability.checkpoint.StateCapture;
+import io.grape.durability.checkpoint.StoreSection;
+import io.grape.durability.recovery.ClusterIdentity;
+import io.grape.durability.recovery.StoredCheckpoints;
 import io.grape.platform.file.DurableFile;
 import io.grape.raft.core.membership.ConfigurationCodec;
 import io.grape.raft.core.membership.Membership;
@@ -19,13 +24,8 @@ import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
-import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.checkpoint.StateCapture;
-import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.store.recovery.ClusterIdentity;
-import io.grape.store.recovery.StoredCheckpoints;
 import io.grape.store.state.StateCodec;
 import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
@@ -34,10 +34,8 @@ import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -143,9 +141,7 @@ public final class ClusterRecovery {
                     CloseHelper.closeAll(recovery.groups);
                 }
             }
-            try (FileChannel report = FileChannel.open(to.resolve(REPORT_FILE), StandardOpenOption.WRITE)) {
-                report.force(true);
-            }
+            DurableFile.sync(to.resolve(REPORT_FILE));
             Files.delete(to.resolve(StoredCheckpoints.UNFINISHED_MARKER));
             DurableFile.syncDirectory(to);
             return result;

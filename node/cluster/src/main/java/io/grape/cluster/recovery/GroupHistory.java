@@ -1,8 +1,8 @@
 package io.grape.cluster.recovery;
 
+import io.grape.durability.checkpoint.CheckpointManifest;
+import io.grape.durability.checkpoint.StoreSection;
 import io.grape.raft.journal.SalvagedLog;
-import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.checkpoint.StoreSection;
 import io.grape.vectors.segment.StoreImage;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,15 +2,15 @@ package io.grape.cluster.recovery;
 
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.engine.filter.KeyedRows;
 import io.grape.model.PointId;
 import io.grape.model.key.StoredIds;
-import io.grape.query.filter.KeyedRows;
 import io.grape.store.config.NodeLimits;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
 import io.grape.vectors.segment.StoreSalvage;

@@ -1,11 +1,12 @@
 package io.grape.cluster.recovery;
 
+import io.grape.durability.checkpoint.CheckpointManifest;
+import io.grape.durability.checkpoint.GroupDirectories;
+import io.grape.durability.recovery.StoredCheckpoints;
+import io.grape.platform.file.Directories;
 import io.grape.raft.journal.JournalSalvage;
 import io.grape.raft.journal.JournalSet;
 import io.grape.raft.journal.SalvagedLog;
-import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.checkpoint.GroupDirectories;
-import io.grape.store.recovery.StoredCheckpoints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -93,10 +94,8 @@ final class RecoverySource implements AutoCloseable {
 
     /** Returns the entries of a directory whose names match a regular expression. The directory need not exist. */
     static List<Path> children(Path directory, String pattern) {
-        try (Stream<Path> paths = Files.list(directory)) {
-            return paths.filter(path -> path.getFileName().toString().matches(pattern))
-                    .sorted()
-                    .toList();
+        try {
+            return Directories.list(directory, name -> name.matches(pattern));
         } catch (NoSuchFileException missing) {
             return List.of();
         } catch (IOException ex) {

@@ -12,8 +12,6 @@ import io.grape.cluster.monitor.SlowNodeDetector;
 import io.grape.cluster.monitor.WaitSampler;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.HealthReportEncoder;
-import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.shards.ShardRouter;
@@ -63,17 +61,10 @@ class HealthMonitorTest {
     }
 
     @Test
-    void peerWithTheSameJdkOrWithoutAReportedOneIsNotReported() {
+    void peerWithTheSameJdkIsNotReported() {
         PeerReports peer = new PeerReports(groupsOf(2), this::deliver, () -> 0, JDK, () -> nowNs);
         nowNs += TimeUnit.SECONDS.toNanos(1);
         peer.send(List.of());
-        assertThat(reasons(Problem.Kind.JDKS_DIFFER)).isEmpty();
-
-        // In schema version 6, the empty problems follow the digest.
-        int blockLength = HealthReportEncoder.jdkEncodingOffset();
-        new MessageHeaderEncoder().wrap(sent, 0).version(6).blockLength(blockLength);
-        sent.putInt(MessageHeaderEncoder.ENCODED_LENGTH + blockLength, 0);
-        monitor.onReport(sent, 0);
         assertThat(reasons(Problem.Kind.JDKS_DIFFER)).isEmpty();
     }
 

@@ -14,6 +14,7 @@ import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.Statuses;
 import io.grape.shards.ShardHash;
 import io.grape.shards.ShardRouter;
+import io.grape.shards.replicas.Layout;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.CollectionDescriptor;
@@ -43,7 +44,10 @@ class CatalogPropagatorTest {
     private final long[] appliedIndexes = new long[3];
     private final List<Proposal> proposals = new ArrayList<>();
     private final CatalogPropagator propagator = new CatalogPropagator(
-            new HostedGroups(List.of(hosted(0), hosted(1), hosted(2)), router), cluster, this::propose);
+            new HostedGroups(List.of(hosted(0), hosted(1), hosted(2)), router),
+            cluster,
+            Layout.FULL_COPIES,
+            this::propose);
     private long nowNs = 1;
 
     private StateMachine machine(int groupId) {

@@ -26,7 +26,7 @@ import io.grape.store.state.StateMachine;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -85,8 +85,7 @@ class InPlaceMigrationTest extends MigrationDriverTest {
     }
 
     private void moveTo(int groupId) {
-        assertThat(driver.request(SHARD, groupId, MigrationRequester.Callback.NO_OP))
-                .isEqualTo(ErrorCode.OK);
+        assertThat(driver.request(SHARD, groupId, _ -> {})).isEqualTo(ErrorCode.OK);
         poll();
         commit();
     }
@@ -316,7 +315,7 @@ class InPlaceMigrationTest extends MigrationDriverTest {
         runUntil(() -> store(2).size() > 2_000);
         moveTo(PendingMigrationRequest.ABORT);
         runUntil(() -> store(2).size() < 2_000);
-        assertThat(driver.request(SHARD, 2, MigrationRequester.Callback.NO_OP)).isEqualTo(ErrorCode.BACK_PRESSURE);
+        assertThat(driver.request(SHARD, 2, _ -> {})).isEqualTo(ErrorCode.BACK_PRESSURE);
         poll();
         poll();
         List<Proposal> delayed = List.copyOf(proposals);

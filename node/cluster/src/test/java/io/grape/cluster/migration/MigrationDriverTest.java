@@ -34,7 +34,7 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,10 +176,10 @@ abstract class MigrationDriverTest {
 
     @Test
     void earlierAbortDoesNotBlockMigrationStartedByAnotherLeader() {
-        assertThat(driver.request(SHARD, 2, MigrationRequester.Callback.NO_OP)).isEqualTo(ErrorCode.OK);
+        assertThat(driver.request(SHARD, 2, _ -> {})).isEqualTo(ErrorCode.OK);
         driver.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
         commit();
-        assertThat(driver.request(SHARD, PendingMigrationRequest.ABORT, MigrationRequester.Callback.NO_OP))
+        assertThat(driver.request(SHARD, PendingMigrationRequest.ABORT, _ -> {}))
                 .isEqualTo(ErrorCode.OK);
         run();
         assertThat(migration().isFinished()).isTrue();
@@ -245,7 +245,7 @@ abstract class MigrationDriverTest {
                 .putPayload(new byte[5 << 20]);
         store(1).put(large);
         store(1).publish();
-        driver.request(SHARD, 2, MigrationRequester.Callback.NO_OP);
+        driver.request(SHARD, 2, _ -> {});
         for (int i = 0;
                 i < COMMITS
                         && (isAfterCommit
@@ -271,7 +271,7 @@ abstract class MigrationDriverTest {
     @Tag("extended")
     void hundredsOfThousandsOfPointsChangeDuringMigration(@TempDir Path directory) {
         fill(directory, List.of(SHARD), 2_000, 64L << 20);
-        driver.request(SHARD, 2, MigrationRequester.Callback.NO_OP);
+        driver.request(SHARD, 2, _ -> {});
         for (int points : List.of(270_000, 20_000, 9_000)) {
             awaitCopyRound();
             change(points);
@@ -342,7 +342,7 @@ abstract class MigrationDriverTest {
 
     @Test
     void retriesUnappliedStepWithBackoff() {
-        driver.request(SHARD, 2, MigrationRequester.Callback.NO_OP);
+        driver.request(SHARD, 2, _ -> {});
         driver.doWork(nowNs);
         commit();
 
@@ -392,7 +392,7 @@ abstract class MigrationDriverTest {
     /** Inserts points into the given shards of group 1 and sets the store budget of group 2. */
     void fill(Path directory, List<Integer> shards, int points, long budgetBytes) {
         long[] budgets = {0, 64L << 20, budgetBytes};
-        stores = groupId -> (id, columns) -> new MappedStore(PointStore.open(PointStoreConfig.of(
+        stores = groupId -> (id, columns) -> new MappedStore(PointStore.create(PointStoreConfig.of(
                 directory.resolve(groupId + "-" + id),
                 columns,
                 SpillStores.isSpill(id) ? 1L << 28 : budgets[groupId])));
@@ -423,7 +423,7 @@ abstract class MigrationDriverTest {
      */
     int ownerAfterMigration(Path directory, int points, long budgetBytes) {
         fill(directory, List.of(SHARD), points, budgetBytes);
-        assertThat(driver.request(SHARD, 2, MigrationRequester.Callback.NO_OP)).isEqualTo(ErrorCode.OK);
+        assertThat(driver.request(SHARD, 2, _ -> {})).isEqualTo(ErrorCode.OK);
         run();
         assertThat(migration().isFinished()).isTrue();
         int owner = router.table().groupOf(SHARD);

@@ -112,14 +112,6 @@ class ClusterClockTest {
     }
 
     @Test
-    void peersOfAnEarlierReleaseDoNotStopExpiry() {
-        nodes.get(1).isOldRelease = true;
-        nodes.get(2).isOldRelease = true;
-        nodes.run(1_000);
-        assertTrueTime(nodes.get(0));
-    }
-
-    @Test
     void soleNodeKeepsItsEarlierTimeUntilAJumpIsUndone() {
         nodes = new ComparedNodes(1, false);
         ComparedNodes.Node node = nodes.get(0);

@@ -23,7 +23,7 @@ class ClusterLoadsTest {
     private int leader = LEADER;
     private boolean isPartitioned;
     private final ClusterLoads reporter = new ClusterLoads(2, SHARDS, () -> leader, () -> reporterLoads.clone());
-    private final ClusterLoads aggregator = new ClusterLoads(LEADER, SHARDS, () -> LEADER, () -> leaderLoads.clone());
+    private final ClusterLoads aggregator = new ClusterLoads(LEADER, SHARDS, () -> leader, () -> leaderLoads.clone());
     private long nowNs = 1_000 * MS;
 
     private static ShardLoad load(int shard, double rate, long rows) {
@@ -68,6 +68,18 @@ class ClusterLoadsTest {
         advance(90_000);
         aggregator.copyPlannerInputs(cpuNs, new double[SHARDS], storedBytes);
         assertThat(cpuNs[7]).as("old reports expire").isEqualTo(10);
+    }
+
+    @Test
+    void formerLeaderForgetsTheReportsThatItNoLongerReceives() {
+        reporterLoads[7] = load(7, 30, 41);
+        advance(100);
+        assertThat(aggregator.all()[7].rows()).isEqualTo(41);
+
+        leader = 2;
+        advance(100);
+
+        assertThat(aggregator.all()[7].rows()).isZero();
     }
 
     @Test

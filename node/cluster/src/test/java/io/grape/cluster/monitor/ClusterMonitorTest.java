@@ -7,7 +7,6 @@ import io.grape.cluster.rebalance.RebalanceSettings;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
-import io.grape.shards.health.FailureDetectorConfig;
 import io.grape.shards.load.ShardLoad;
 import io.grape.shards.load.ShardLoad.Rates;
 import io.grape.shards.planner.PlannerLimits;
@@ -30,7 +29,7 @@ class ClusterMonitorTest {
         loads[3] = new ShardLoad(3, 1, rates, rates, 10, 0, 80);
         ClusterMonitor monitor = new ClusterMonitor(
                 new ShardRouter(InitialShardTable.of(SHARDS, 1, List.of(1, 2))),
-                new PeerHealthMonitor(Set::of, FailureDetectorConfig.DEFAULT, 0),
+                new PeerHealthMonitor(Set::of, 100_000_000L, 0),
                 List::of,
                 new ClusterLoads(1, SHARDS, () -> 1, () -> loads),
                 TestMigrations.unlimitedMeter(),
@@ -70,7 +69,7 @@ class ClusterMonitorTest {
         List<ShardGroup> groups = List.of(
                 new ShardGroup(0, ShardGroup.NO_LEADER, List.of(1, 2, 3)),
                 new ShardGroup(1, ShardGroup.NO_LEADER, List.of(1, 2)));
-        PeerHealthMonitor peers = new PeerHealthMonitor(() -> Set.of(3), FailureDetectorConfig.DEFAULT, 0);
+        PeerHealthMonitor peers = new PeerHealthMonitor(() -> Set.of(3), 100_000_000L, 0);
         for (int step = 1; step <= 30; step++) {
             peers.doWork(step * TimeUnit.MILLISECONDS.toNanos(100));
         }

@@ -5,15 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.LinkReportEncoder;
-import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.raft.pipeline.PeerSender;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** Nodes that exchange reports in virtual time. Each writes whenever its disk is idle. */
 final class ComparedNodes {
@@ -32,7 +28,6 @@ final class ComparedNodes {
         long monotonicJumpMs;
         long syncMs;
         long parkMs = 1;
-        boolean isOldRelease;
         boolean isVoter = true;
         LongPredicate isStoppedAt = _ -> false;
         private long durable;
@@ -49,7 +44,7 @@ final class ComparedNodes {
             detector = new SlowNodeDetector(id, sampler, SlowNodeDetector.Timing.DEFAULT, isNew, _ -> {}, 0);
             PeerSender sender = (to, frame, _, length) -> {
                 assertThat(FrameValidator.validate(frame, 0, length)).isEqualTo(ErrorCode.OK);
-                nodes.get(to).links.onReport(isOldRelease ? reportOfOldRelease(id) : frame, 0, nowMs * MS);
+                nodes.get(to).links.onReport(frame, 0, nowMs * MS);
                 return true;
             };
             links = new LinkMonitor(id, () -> members, sender, _ -> {}, List.of(detector, clock), 400 * MS, 0);
@@ -72,22 +67,6 @@ final class ComparedNodes {
                 .mapToObj(id -> new MemberConfig(id, "node" + id + ":9410"))
                 .toList();
         members.forEach(member -> nodes.add(new Node(member.nodeId(), members, isNew)));
-    }
-
-    /** Schema version 6 has only the sender's id and two groups. */
-    private static DirectBuffer reportOfOldRelease(int id) {
-        var frame = new UnsafeBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH + 12]);
-        new MessageHeaderEncoder()
-                .wrap(frame, 0)
-                .blockLength(4)
-                .templateId(LinkReportEncoder.TEMPLATE_ID)
-                .schemaId(LinkReportEncoder.SCHEMA_ID)
-                .version(6);
-        frame.putInt(MessageHeaderEncoder.ENCODED_LENGTH, id);
-        frame.putShort(MessageHeaderEncoder.ENCODED_LENGTH + 4, (short) 5);
-        frame.putShort(MessageHeaderEncoder.ENCODED_LENGTH + 8, (short) 8);
-        assertThat(FrameValidator.validate(frame, 0, frame.capacity())).isEqualTo(ErrorCode.OK);
-        return frame;
     }
 
     Node get(int id) {

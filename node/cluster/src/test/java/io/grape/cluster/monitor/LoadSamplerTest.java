@@ -3,7 +3,6 @@ package io.grape.cluster.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.grape.shards.load.LoadMetric;
 import io.grape.shards.load.ShardCounters;
 import io.grape.shards.load.ShardLoad;
 import io.grape.shards.migration.ContentDigest;
@@ -29,8 +28,8 @@ class LoadSamplerTest {
         counters.recordKeyedSearch(1);
         loads.collectCounters();
         loads.sample(1000, 10, SECOND_NS);
-        assertThat(loads.shortRate(0, LoadMetric.CPU_NS)).isZero();
-        assertThat(loads.shortRate(1, LoadMetric.CPU_NS)).isEqualTo(10 * 1000);
+        assertThat(load(loads, 0).shortTerm().cpuNs()).isZero();
+        assertThat(load(loads, 1).shortTerm().cpuNs()).isEqualTo(10 * 1000);
     }
 
     @Test
@@ -45,12 +44,12 @@ class LoadSamplerTest {
         // Two searches of forty rows, and one read.
         assertThat(loads.readWork()).isEqualTo(81);
         loads.sample(1000, 10, 2 * SECOND_NS);
-        assertThat(loads.shortRate(0, LoadMetric.READS)).isEqualTo(1.5);
-        assertThat(loads.shortRate(1, LoadMetric.READS)).isEqualTo(1);
-        assertThat(loads.shortRate(1, LoadMetric.WRITES)).isEqualTo(1);
-        assertThat(loads.shortRate(1, LoadMetric.BYTES)).isEqualTo(100);
-        assertThat(loads.shortRate(0, LoadMetric.CPU_NS)).isEqualTo(61 * 1000 / 2.0);
-        assertThat(loads.longRate(1, LoadMetric.CPU_NS)).isEqualTo((20 * 1000 + 202 * 10) / 2.0);
+        assertThat(load(loads, 0).shortTerm().reads()).isEqualTo(1.5);
+        assertThat(load(loads, 1).shortTerm().reads()).isEqualTo(1);
+        assertThat(load(loads, 1).shortTerm().writes()).isEqualTo(1);
+        assertThat(load(loads, 1).shortTerm().bytes()).isEqualTo(100);
+        assertThat(load(loads, 0).shortTerm().cpuNs()).isEqualTo(61 * 1000 / 2.0);
+        assertThat(load(loads, 1).longTerm().cpuNs()).isEqualTo((20 * 1000 + 202 * 10) / 2.0);
         loads.collectCounters();
         assertThat(loads.readWork() + loads.writeWork()).isZero();
     }

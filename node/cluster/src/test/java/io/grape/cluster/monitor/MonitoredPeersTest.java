@@ -24,8 +24,9 @@ class MonitoredPeersTest {
         DataStateMachine state = TestMachines.data((_, _) -> new EmptyStore(), new IgnoredReplies(), 10, 10);
         HostedGroups groups = new HostedGroups(
                 List.of(new HostedGroup(0, state, () -> 0, status)),
-                new ShardRouter(InitialShardTable.of(16, 1, List.of(0, 1, 2))));
-        MonitoredPeers peers = new MonitoredPeers(groups, () -> leaderChanges, 0);
+                new ShardRouter(InitialShardTable.of(16, 1, List.of(0, 1, 2))),
+                0);
+        MonitoredPeers peers = new MonitoredPeers(groups, () -> leaderChanges);
         assertThat(peers.current()).isEmpty();
 
         Statuses.lead(status, true, 1);

@@ -8,7 +8,6 @@ import io.grape.codecs.sbe.InstallSnapshotReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.NodeHeartbeatEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
-import io.grape.shards.health.FailureDetectorConfig;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -20,8 +19,7 @@ class PeerHealthMonitorTest {
     private static final long STEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Set<Integer> expectedPeers = new HashSet<>(Set.of(1, 2));
-    private final PeerHealthMonitor monitor =
-            new PeerHealthMonitor(() -> expectedPeers, FailureDetectorConfig.DEFAULT, 0);
+    private final PeerHealthMonitor monitor = new PeerHealthMonitor(() -> expectedPeers, 100_000_000L, 0);
     private long nowNs;
 
     private void advance(int steps, Integer... senders) {
@@ -113,7 +111,6 @@ class PeerHealthMonitorTest {
             monitor.doWork(nowNs);
         }
         assertThat(monitor.suspected()).containsExactlyInAnyOrder(1, 2);
-        assertThat(new PeerHealthMonitor(Set::of, FailureDetectorConfig.DEFAULT, 0).suspected())
-                .isEmpty();
+        assertThat(new PeerHealthMonitor(Set::of, 100_000_000L, 0).suspected()).isEmpty();
     }
 }

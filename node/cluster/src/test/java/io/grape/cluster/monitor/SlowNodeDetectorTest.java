@@ -116,13 +116,6 @@ class SlowNodeDetectorTest {
     }
 
     @Test
-    void peerOfAnEarlierReleaseDoesNotCountAsFaster() {
-        nodes.get(0).syncMs = 2_000;
-        nodes.get(1).isOldRelease = true;
-        assertNobodyIsSlowFor(10_000);
-    }
-
-    @Test
     void newClusterForgivesShortWaitsInItsFirstMinute() {
         nodes = new ComparedNodes(3, true);
         nodes.get(0).syncMs = 500;

@@ -31,9 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PlacementControllerTest {
     private static final long TIMEOUT_NS = 100_000_000;
     private static final PlacementPolicy FULL_REPLICATION =
-            new PlacementPolicy(ReplicaPlanner.ALL_NODES, GroupGrowth.PER_NODE, 5, 0, TIMEOUT_NS);
-    private static final PlacementPolicy THREE_REPLICAS =
-            new PlacementPolicy(3, GroupGrowth.PER_NODE, 5, 0, TIMEOUT_NS);
+            new PlacementPolicy(ReplicaPlanner.ALL_NODES, Layout.PARTITIONED, 5, 0, TIMEOUT_NS);
+    private static final PlacementPolicy THREE_REPLICAS = new PlacementPolicy(3, Layout.PARTITIONED, 5, 0, TIMEOUT_NS);
 
     @TempDir
     private Path directory;
@@ -220,6 +219,20 @@ class PlacementControllerTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"PARTITIONED", "AUTOMATIC", "FIXED"})
+    void settingsOfTheLeaderDoNotOverrideTheCommittedLayout(Layout initial) throws Exception {
+        var policy = new PlacementPolicy(3, initial, 6, 0, TIMEOUT_NS);
+        try (PlacementCluster cluster = new PlacementCluster(directory, 3, 3, policy, true)) {
+            cluster.runUntil("the initial placement to settle", cluster::isSettled);
+            cluster.advance(3_000);
+            setLayout(cluster, Layout.FULL_COPIES);
+            cluster.advance(3_000);
+            assertThat(cluster.node(1).cluster().layout()).isEqualTo(Layout.FULL_COPIES);
+            awaitFullCopies(cluster, 3);
+        }
+    }
+
     private static void setLayout(PlacementCluster cluster, Layout layout) throws Exception {
         ClusterState state = cluster.node(1).cluster();
         cluster.proposeUntil(
@@ -240,16 +253,16 @@ class PlacementControllerTest {
     }
 
     private static PlacementPolicy manual(long replaceAfterNs) {
-        return new PlacementPolicy(3, GroupGrowth.MANUAL, 6, replaceAfterNs, TIMEOUT_NS);
+        return new PlacementPolicy(3, Layout.FULL_COPIES, 6, replaceAfterNs, TIMEOUT_NS);
     }
 
     private static PlacementPolicy automatic(int replicas) {
-        return new PlacementPolicy(replicas, GroupGrowth.AUTOMATIC, 6, 0, TIMEOUT_NS);
+        return new PlacementPolicy(replicas, Layout.AUTOMATIC, 6, 0, TIMEOUT_NS);
     }
 
     @Test
     void everyNodeOfTwelveHasOneGroupAndThreeReplicas() throws Exception {
-        PlacementPolicy policy = new PlacementPolicy(3, GroupGrowth.PER_NODE, 12, 0, TIMEOUT_NS);
+        PlacementPolicy policy = new PlacementPolicy(3, Layout.PARTITIONED, 12, 0, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 1, 4, policy, true)) {
             for (int node = 2; node <= 12; node++) {
                 cluster.start(node);
@@ -276,7 +289,7 @@ class PlacementControllerTest {
     @Test
     void largeGroupsAreSeparatedOnceMeasurementsHaveSettled() throws Exception {
         var settings = new RebalanceSettings(new PlannerLimits(0.1, 0.05, 0.05, 3 * TIMEOUT_NS), true);
-        PlacementPolicy policy = new PlacementPolicy(1, GroupGrowth.FIXED, 4, 0, TIMEOUT_NS);
+        PlacementPolicy policy = new PlacementPolicy(1, Layout.FIXED, 4, 0, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 2, 4, policy, settings)) {
             long[] bytes = new long[PlacementCluster.SHARDS];
             Arrays.setAll(bytes, shard -> cluster.initialTable().groupOf(shard) % 2 == 1 ? 1 << 30 : 1 << 20);
@@ -291,7 +304,7 @@ class PlacementControllerTest {
     @Test
     void automaticRunNeedsDeviationHealthyReplicasAndSettledLoad() throws Exception {
         var settings = new RebalanceSettings(new PlannerLimits(0.1, 0.05, 0.05, 5 * TIMEOUT_NS), true);
-        PlacementPolicy policy = new PlacementPolicy(1, GroupGrowth.FIXED, 2, 0, TIMEOUT_NS);
+        PlacementPolicy policy = new PlacementPolicy(1, Layout.FIXED, 2, 0, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 1, 2, policy, settings)) {
             ClusterState state = cluster.node(1).cluster();
             overloadFirstGroup(cluster, 0.09);
@@ -321,7 +334,7 @@ class PlacementControllerTest {
     @Test
     void initialMembersBeyondVoterLimitAreAdded() throws Exception {
         try (PlacementCluster cluster =
-                new PlacementCluster(directory, 11, 1, new PlacementPolicy(3, GroupGrowth.FIXED, 1, 0, TIMEOUT_NS))) {
+                new PlacementCluster(directory, 11, 1, new PlacementPolicy(3, Layout.FIXED, 1, 0, TIMEOUT_NS))) {
             cluster.runUntil(
                     "the last member to be added",
                     () -> cluster.node(11).cluster().nodes().size() == 11);
@@ -454,7 +467,7 @@ class PlacementControllerTest {
 
     @Test
     void unreachableNodeIsDrainedAndCanRecover() throws Exception {
-        PlacementPolicy policy = new PlacementPolicy(3, GroupGrowth.FIXED, 2, 2_000_000_000L, TIMEOUT_NS);
+        PlacementPolicy policy = new PlacementPolicy(3, Layout.FIXED, 2, 2_000_000_000L, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 2, policy)) {
             join(cluster, 4);
             cluster.runUntil("the initial placement to settle", cluster::isSettled);
@@ -476,7 +489,7 @@ class PlacementControllerTest {
     /** The later failures hit voters of the group that was parked after the first one. */
     @Test
     void survivorsOfPermanentFailuresHoldEqualShares() throws Exception {
-        PlacementPolicy policy = new PlacementPolicy(3, GroupGrowth.PER_NODE, 12, 2_000_000_000L, TIMEOUT_NS);
+        PlacementPolicy policy = new PlacementPolicy(3, Layout.PARTITIONED, 12, 2_000_000_000L, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 7, 7, policy, true)) {
             List<Integer> running = new ArrayList<>(List.of(1, 2, 3, 4, 5, 6, 7));
             awaitEqualShares(cluster, running);
@@ -666,7 +679,7 @@ class PlacementControllerTest {
     /** The metadata group cannot tell whether the group's leader has started to add the node. */
     @Test
     void revertedAssignmentReleasesNode() throws Exception {
-        PlacementPolicy policy = new PlacementPolicy(3, GroupGrowth.FIXED, 1, 0, TIMEOUT_NS);
+        PlacementPolicy policy = new PlacementPolicy(3, Layout.FIXED, 1, 0, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, policy)) {
             join(cluster, 4);
             cluster.runUntil("the initial placement to settle", cluster::isSettled);
@@ -683,7 +696,7 @@ class PlacementControllerTest {
 
     @Test
     void stalePlanDoesNotOverrideOperatorAssignment() throws Exception {
-        PlacementPolicy policy = new PlacementPolicy(ReplicaPlanner.ALL_NODES, GroupGrowth.FIXED, 1, 0, TIMEOUT_NS);
+        PlacementPolicy policy = new PlacementPolicy(ReplicaPlanner.ALL_NODES, Layout.FIXED, 1, 0, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, policy)) {
             cluster.runUntil("the initial placement to settle", cluster::isSettled);
             PlacementNode leader = cluster.metadataLeader();

@@ -25,6 +25,7 @@ import io.grape.raft.core.RaftConfig;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftLimits;
 import io.grape.raft.core.RaftTiming;
+import io.grape.raft.core.TestGroups;
 import io.grape.raft.core.identity.Incarnation;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
@@ -131,7 +132,7 @@ final class PlacementNode {
         HostedGroups groups = new HostedGroups(hosted, router, nodeId);
         migrationDriver = new MigrationDriver(
                 groups, cluster, local, MigrationLimits.DEFAULT, TestMigrations.unlimitedMeter(), ports.peers());
-        tasks.add(new CatalogPropagator(groups, cluster, local));
+        tasks.add(new CatalogPropagator(groups, cluster, policy.initialLayout(), local));
         tasks.add(migrationDriver);
         tasks.add(new RebalanceController(
                 groups, cluster, migrationDriver::request, local, testCluster, testCluster.rebalanceSettings()));
@@ -199,7 +200,7 @@ final class PlacementNode {
         GroupLog log = journal.group(groupId);
         RaftConfig config = new RaftConfig(
                 groupId, nodeId, voters, TIMING, RaftLimits.DEFAULT, nodeId * 31L + groupId, incarnation);
-        return new RaftGroup(config, log, log.hardState(), startNs);
+        return TestGroups.newGroup(config, log, log.hardState(), startNs);
     }
 
     void tick(long now) throws Exception {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.membership.Membership;
 import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.replicas.Layout;
 import io.grape.shards.replicas.ReplicaPlanner;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +20,7 @@ class ReplicaMoveCrashTest {
     private static final int GROUP = 1;
     private static final int FROM = 1;
     private static final int TO = 4;
-    private static final PlacementPolicy POLICY = new PlacementPolicy(3, GroupGrowth.FIXED, 1, 0, 100_000_000);
+    private static final PlacementPolicy POLICY = new PlacementPolicy(3, Layout.FIXED, 1, 0, 100_000_000);
 
     @TempDir
     private Path directory;

@@ -2,11 +2,11 @@ package io.grape.cluster.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.engine.filter.KeyedRows;
 import io.grape.model.PointId;
 import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
-import io.grape.query.filter.KeyedRows;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
@@ -30,7 +30,7 @@ class RecoveredStoreTest {
     void purgedKeyRecordOfAnIntactStoreIsNotRebuilt(@TempDir Path directory) {
         Path source = directory.resolve("source");
         StoreImage image;
-        try (PointStore store = PointStore.open(PointStoreConfig.of(source, COLUMNS, 8 << 20))) {
+        try (PointStore store = PointStore.create(PointStoreConfig.of(source, COLUMNS, 8 << 20))) {
             PointId id = PointId.of(1);
             store.put(new Row()
                     .reset(ACME.of(id).high(), id.low(), 2)
@@ -49,7 +49,7 @@ class RecoveredStoreTest {
     void damagedKeyRecordIsRebuiltAndALostPointIsNamedWithItsKey(@TempDir Path directory) throws IOException {
         Path source = directory.resolve("source");
         StoreImage image;
-        try (PointStore store = PointStore.open(PointStoreConfig.of(source, COLUMNS, 8 << 20))) {
+        try (PointStore store = PointStore.create(PointStoreConfig.of(source, COLUMNS, 8 << 20))) {
             store.put(new Row()
                     .reset(ACME.keyRecord().high(), 0, 1)
                     .putOpaque(Column.SHARD_KEY, ACME.key().toBytes()));

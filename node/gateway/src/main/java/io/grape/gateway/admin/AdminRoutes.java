@@ -4,11 +4,9 @@ import io.grape.client.CollectionClient;
 import io.grape.client.collection.QueryResult;
 import io.grape.codecs.Role;
 import io.grape.gateway.core.Access;
-import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.CollectionCall;
 import io.grape.gateway.core.Host;
-import io.grape.gateway.core.Operations;
 import io.grape.gateway.http.Call;
 import io.grape.gateway.http.QueryParameters;
 import io.grape.gateway.http.Reply;
@@ -35,16 +33,9 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Grape's own REST endpoints, which the resource {@code openapi.yaml} describes. Thread-safe. */
-public final class AdminRoutes {
+public record AdminRoutes(Host host) {
     private static final String PREFIX = "/grape/v1";
     private static final int MAX_EXPRESSION_CHARS = 16_384;
-
-    private final Host host;
-
-    /** Creates the routes of one node. */
-    public AdminRoutes(Host host) {
-        this.host = host;
-    }
 
     /** Returns the routes under {@code /grape/v1}. */
     public List<Route> routes() {
@@ -150,23 +141,13 @@ public final class AdminRoutes {
 
     private static JsonNode explain(Call call) {
         QueryParameters.rejectRestrictions(call, List.of());
-        CollectionCall target = new CollectionCall() {
-            @Override
-            protected Operations operations() {
-                return call.operations();
-            }
-
+        CollectionCall target = new CollectionCall(call::operations, call::permit) {
             @Override
             protected CollectionClient open() {
                 return AdminRoutes.collection(call);
             }
-
-            @Override
-            protected Admission.Permit permit() {
-                return call.permit();
-            }
         };
-        QueryRequest request = target.decodeQuery(call.body(), QueryCodec::decode);
+        QueryRequest request = target.resolve(QueryCodec.decode(call.body()));
         CollectionClient collection = target.collection(request.limit(), request.withPayload(), request.withVectors());
         double startSeconds = call.elapsedSeconds();
         QueryResult result = collection.query(request);

@@ -158,10 +158,7 @@ public final class ApiException extends RuntimeException {
     }
 
     private static ApiException tooManyRequests(GrapeException error) {
-        // A 0.4.0 node names no setting, and advises the same delay even for a request that can never succeed.
-        int delayMs = error.details().subject().isEmpty()
-                ? 0
-                : Math.max(0, error.details().retryAfterMs());
+        int delayMs = Math.max(0, error.details().retryAfterMs());
         int seconds = error.code() == ErrorCode.RATE_LIMITED ? Math.ceilDiv(delayMs, 1000) : 1;
         String message = "Rate limiting exceeded: " + error.getMessage();
         return new ApiException(429, message, message, seconds);

@@ -1,8 +1,8 @@
 package io.grape.gateway.core;
 
-import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -29,7 +29,7 @@ public final class Backend implements AutoCloseable {
     private static final long SNAPSHOT_HEADROOM_BYTES = 256L << 20;
 
     private final Host host;
-    private final Admission admission;
+    private final RequestBudget budget;
     private final ConnectionLimit connections;
     private final RequestLog requests;
     private final SharedClient client;
@@ -44,7 +44,7 @@ public final class Backend implements AutoCloseable {
         this.client = new SharedClient(host, (caller, view) -> new Operations(this, caller, view));
         this.connections = new ConnectionLimit(limits.maxConnections());
         this.requests = new RequestLog(host);
-        this.admission = new Admission(limits, System::nanoTime, () -> host.onShed());
+        this.budget = new RequestBudget(limits, System::nanoTime, () -> host.onShed());
     }
 
     /** Returns the node that runs the gateway. */
@@ -53,8 +53,8 @@ public final class Backend implements AutoCloseable {
     }
 
     /** Returns the limit on executing requests, which both protocols share. */
-    public Admission admission() {
-        return admission;
+    public RequestBudget budget() {
+        return budget;
     }
 
     /** Returns the limit on connections, which both protocols share. */

@@ -148,7 +148,12 @@ public final class ClusterDescription {
         }
         for (ShardGroup group : table.groups()) {
             if (group.groupId() != METADATA_GROUP) {
-                parts.add(new Part(group.groupId(), null, () -> client.shards().points(info, group.groupId())));
+                parts.add(new Part(
+                        group.groupId(),
+                        null,
+                        table.soleOwner() == group.groupId()
+                                ? info::points
+                                : () -> client.shards().points(info, group.groupId())));
             }
         }
         return parts;

@@ -2,17 +2,22 @@ package io.grape.gateway.core;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.TextEmbedder;
-import io.grape.model.ModelException;
+import io.grape.model.embedding.DefaultModels;
+import io.grape.model.embedding.Documents;
 import io.grape.model.filter.Filter;
-import io.grape.model.json.Documents;
 import io.grape.model.json.ReadCodec;
 import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.DistanceMatrix;
+import io.grape.model.query.GroupsRequest;
 import io.grape.model.query.MatrixRequest;
 import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Update;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -20,18 +25,30 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** A request to one collection, in either protocol. Decoding it embeds its documents. Confined to the request's thread. */
+/** A request to one collection, in either protocol. Confined to the request's thread. */
 public abstract class CollectionCall {
+    private final Supplier<Operations> operations;
+    private final Supplier<RequestBudget.Permit> permit;
     private @Nullable CollectionClient embeddedFor;
+
+    /** Creates a call that asks for each argument only when it needs it, because that may admit the request or connect. */
+    protected CollectionCall(Supplier<Operations> operations, Supplier<RequestBudget.Permit> permit) {
+        this.operations = operations;
+        this.permit = permit;
+    }
 
     /** Returns the collection that the request names. */
     protected abstract CollectionClient open();
 
     /** Returns the operations of the request's caller. */
-    protected abstract Operations operations();
+    public final Operations operations() {
+        return operations.get();
+    }
 
     /** Returns the request's share of the gateway's limits. */
-    protected abstract Admission.Permit permit();
+    protected final RequestBudget.Permit permit() {
+        return permit.get();
+    }
 
     /** Returns the collection. Once documents have been embedded for it, it no longer follows its name. */
     public final CollectionClient collection() {
@@ -67,50 +84,62 @@ public abstract class CollectionCall {
         return collection(pairs, PayloadSelector.NONE, VectorSelector.NONE).matrix(request);
     }
 
-    /** Decodes a query or a batch of queries. Blocks while its documents are embedded. */
-    public final <T> T decodeQuery(JsonNode body, Function<JsonNode, T> decoder) {
-        nameModels(body, false);
-        try {
-            return decoder.apply(body);
-        } catch (Documents.NotEmbedded _) {
-            return embed(Documents.ofQuery(body), body, decoder, List::of);
-        }
+    /** Returns the query with vectors in place of its documents. Blocks while they are embedded. */
+    public final QueryRequest resolve(QueryRequest request) {
+        QueryRequest named = defaultModels().apply(request);
+        var texts = Documents.inQueries(List.of(named));
+        return texts.isEmpty() ? named : embed(texts, embedder -> embedder.resolve(named));
     }
 
-    /** Decodes a write operation or a batch of them. Blocks while its documents are embedded. */
-    public final List<Update> decodeUpdate(JsonNode body, Function<JsonNode, List<Update>> decoder) {
-        try {
-            return decoder.apply(body);
-        } catch (ModelException _) {
-            // Only now, so that other writes are not searched for documents. Any other fault recurs below.
-            nameModels(body, true);
-        }
-        try {
-            return decoder.apply(body);
-        } catch (Documents.NotEmbedded _) {
-            return embed(Documents.ofUpdate(body), body, decoder, () -> decoder.apply(body));
-        }
+    /** Like {@link #resolve(QueryRequest)}. */
+    public final GroupsRequest resolve(GroupsRequest request) {
+        return new GroupsRequest(resolve(request.query()), request.groupBy(), request.groupSize(), request.lookup());
     }
 
-    private void nameModels(JsonNode body, boolean isUpdate) {
-        Documents.nameModels(
-                body,
-                isUpdate,
+    /** Like {@link #resolve(QueryRequest)}. */
+    public final QueryBatch resolve(QueryBatch batch) {
+        QueryBatch named = batch.map(defaultModels()::apply);
+        var texts = Documents.inQueries(named.requests());
+        return texts.isEmpty()
+                ? named
+                : embed(texts, embedder -> named.map(embedder.resolver(named.requests(), named.failsEach())));
+    }
+
+    /** Like {@link #resolve(QueryRequest)}. */
+    public final List<Update> resolve(List<Update> updates) {
+        if (Documents.inUpdates(updates).isEmpty()) {
+            return updates;
+        }
+        List<Update> named = defaultModels().apply(updates);
+        var texts = Documents.inUpdates(named);
+        return texts.isEmpty() ? named : embed(texts, embedder -> embedder.resolve(named));
+    }
+
+    private DefaultModels defaultModels() {
+        return new DefaultModels(
                 () -> open().info().schema(),
                 () -> open().embedder().collection().info().schema());
     }
 
-    private <T> T embed(
-            Documents documents, JsonNode body, Function<JsonNode, T> decoder, Supplier<List<Update>> write) {
-        var _ = decoder.apply(body); // An invalid request must not reach an endpoint.
+    /** Gives up the request's permit while it waits for the models. */
+    private <T> T embed(Map<Documents.Group, List<String>> texts, Function<TextEmbedder, T> resolution) {
         TextEmbedder embedder = open().embedder();
-        Set<String> models =
-                documents.groups().stream().map(Documents.Group::model).collect(Collectors.toSet());
-        permit().stepAside(
-                        List.of(models, operations().caller().shareHolder()),
-                        documents.vectorBytes(embedder.collection().info().schema()),
-                        () -> embedder.fill(documents, write));
         embeddedFor = embedder.collection();
-        return decoder.apply(body);
+        Set<String> models = texts.keySet().stream().map(Documents.Group::model).collect(Collectors.toSet());
+        return permit().stepAside(
+                        List.of(models, operations().caller().shareHolder()),
+                        vectorBytes(texts, embeddedFor.info().schema()),
+                        () -> resolution.apply(embedder));
+    }
+
+    private static long vectorBytes(Map<Documents.Group, List<String>> texts, CollectionSchema schema) {
+        long components = 0;
+        for (var group : texts.entrySet()) {
+            VectorColumn column = schema.findColumn(group.getKey().vector());
+            if (column != null) {
+                components += (long) group.getValue().size() * column.spec().dimension();
+            }
+        }
+        return components * Float.BYTES;
     }
 }

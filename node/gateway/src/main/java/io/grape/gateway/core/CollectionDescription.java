@@ -1,5 +1,8 @@
 package io.grape.gateway.core;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;
@@ -10,6 +13,7 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.RecordedModel;
 import io.grape.shards.health.ClusterHealth;
 import io.grape.shards.health.ShardView;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +34,15 @@ final class CollectionDescription {
 
     private static final Map<String, Integer> EF_CONSTRUCT_BY_EFFORT = Map.of("low", 64, "high", 200, "xhigh", 400);
 
+    /** Frameworks ask for the info before many requests. The keys are weak, and therefore compared by identity. */
+    private static final LoadingCache<CollectionSchema, ObjectNode> CONFIGS = CacheBuilder.newBuilder()
+            .weakKeys()
+            .maximumSize(256)
+            .build(CacheLoader.from(CollectionDescription::config));
+
     private CollectionDescription() {}
 
+    /** Returns a tree whose {@code config} is shared, and must not be modified. */
     static ObjectNode of(CollectionClient collection, GrapeClient client, @Nullable ShardView shards) {
         CollectionInfo info = collection.describe();
         long vectors = info.points() * info.schema().columns().size();
@@ -46,12 +57,15 @@ final class CollectionDescription {
                 .put("points_count", info.points())
                 .put("indexed_vectors_count", Math.max(0, vectors - info.unindexedVectors()))
                 .put("segments_count", client.groupIds().size())
-                .set("config", config(info.schema()));
+                .set("config", CONFIGS.getUnchecked(info.schema()));
         ObjectNode indexes = tree.putObject("payload_schema");
+        Iterator<Long> points = collection
+                .indexedPoints(List.copyOf(info.schema().indexes().keySet()))
+                .iterator();
         info.schema().indexes().forEach((path, index) -> {
             ObjectNode entry = indexes.putObject(path.toString())
                     .set("data_type", Trees.scalar(index.type()))
-                    .put("points", collection.indexedPoints(path.toString()));
+                    .put("points", points.next());
             ObjectNode params = SchemaRequests.givenParams(index);
             if (!params.isEmpty()) {
                 entry.set("params", params);

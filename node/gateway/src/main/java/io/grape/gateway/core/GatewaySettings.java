@@ -36,7 +36,7 @@ public record GatewaySettings(
      * @param maxConnections maximum number of connections to both servers together
      * @param memoryBytes heap for executing requests; HTTP bodies in transit may take half as much again, and
      *     requests that wait for an embedding model a quarter
-     * @param clientTimeout how long a request may wait for admission, and a client may stall a transfer
+     * @param clientTimeout how long a request may wait to start, and a client may stall a transfer
      */
     public record Limits(
             int maxBodyBytes, int maxRequests, int maxConnections, long memoryBytes, Duration clientTimeout) {

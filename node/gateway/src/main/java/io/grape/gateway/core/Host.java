@@ -2,8 +2,8 @@ package io.grape.gateway.core;
 
 import io.grape.client.ClientConfig;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import io.grape.shards.health.ShardView;
 import java.nio.file.Path;
 import java.util.Map;

@@ -7,8 +7,8 @@ import io.grape.client.collection.Position;
 import io.grape.client.collection.ScrollPage;
 import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import io.grape.model.json.Trees;
 import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.PayloadSelector;
@@ -166,7 +166,7 @@ public final class Operations {
         return result;
     }
 
-    /** Estimates the heap for a result of the given number of points, for {@link Admission.Permit#grow}. */
+    /** Estimates the heap for a result of the given number of points, for {@link RequestBudget.Permit#grow}. */
     public static long resultBytes(
             CollectionClient collection, long points, PayloadSelector payload, VectorSelector vectors) {
         long pointBytes = payload.equals(PayloadSelector.NONE) ? 512 : 8192;

@@ -1,7 +1,7 @@
 package io.grape.gateway.core;
 
-import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import io.grape.platform.SocketOwners;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

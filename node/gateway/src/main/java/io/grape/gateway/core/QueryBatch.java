@@ -6,17 +6,19 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
 import io.grape.model.PointId;
-import io.grape.model.json.Documents;
 import io.grape.model.json.Input;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.query.QueryRequest;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -24,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** A decoded batch of queries, which fail together or, with {@code on_error}, one by one. Immutable. */
 public final class QueryBatch {
     private final List<QueryRequest> requests = new ArrayList<>();
-    private final Map<Integer, QueryOutcome> undecoded = new TreeMap<>();
+    private final Map<Integer, QueryOutcome> invalid = new TreeMap<>();
     private final boolean failsEach;
 
     /** Decodes a body; throws {@link ModelException} for a fault that fails the batch. */
@@ -39,15 +41,47 @@ public final class QueryBatch {
         mode.require(failsEach || mode.is("fail_batch") || !mode.isPresent(), "fail_batch or fail_query");
         for (Input search : Input.of(body).get("searches").list(element -> element)) {
             search.require(search.node().isObject(), "an object");
-            try {
-                requests.add(decoder.apply(search.node()));
-            } catch (ModelException invalid) {
-                if (!failsEach || invalid instanceof Documents.NotEmbedded) {
-                    throw invalid;
-                }
-                undecoded.put(requests.size() + undecoded.size(), QueryOutcome.failed(invalid));
+            add(() -> decoder.apply(search.node()));
+        }
+    }
+
+    private QueryBatch(boolean failsEach) {
+        this.failsEach = failsEach;
+    }
+
+    private void add(Supplier<QueryRequest> source) {
+        try {
+            requests.add(source.get());
+        } catch (ModelException fault) {
+            if (!failsEach) {
+                throw fault;
+            }
+            invalid.put(requests.size() + invalid.size(), QueryOutcome.failed(fault));
+        }
+    }
+
+    /** Returns a batch with each valid query replaced. A {@link ModelException} counts like a fault in decoding that query. */
+    QueryBatch map(UnaryOperator<QueryRequest> mapper) {
+        QueryBatch mapped = new QueryBatch(failsEach);
+        Iterator<QueryRequest> valid = requests.iterator();
+        for (int position = 0; position < requests.size() + invalid.size(); position++) {
+            QueryOutcome failure = invalid.get(position);
+            if (failure == null) {
+                mapped.add(() -> mapper.apply(valid.next()));
+            } else {
+                mapped.invalid.put(position, failure);
             }
         }
+        return mapped;
+    }
+
+    /** Returns the valid queries. */
+    List<QueryRequest> requests() {
+        return List.copyOf(requests);
+    }
+
+    boolean failsEach() {
+        return failsEach;
     }
 
     /** Estimates the heap for the results. */
@@ -58,7 +92,7 @@ public final class QueryBatch {
                 .sum();
     }
 
-    /** Runs the queries, and encodes each outcome. A query that could not be decoded has no request. */
+    /** Runs the queries, and encodes each outcome. An invalid query has no request. */
     public <T> List<T> run(CollectionClient collection, BiFunction<@Nullable QueryRequest, QueryOutcome, T> encoder) {
         List<QueryOutcome> outcomes = failsEach
                 ? collection.queryEach(requests)
@@ -67,7 +101,7 @@ public final class QueryBatch {
                         .toList();
         List<T> encoded = new ArrayList<>();
         outcomes.forEach(outcome -> encoded.add(encoder.apply(requests.get(encoded.size()), outcome)));
-        undecoded.forEach((position, outcome) -> encoded.add(position, encoder.apply(null, outcome)));
+        invalid.forEach((position, outcome) -> encoded.add(position, encoder.apply(null, outcome)));
         return encoded;
     }
 

@@ -4,8 +4,9 @@ import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GatewayClientId;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.NonBlocking;
+import io.grape.common.security.Principal;
 import io.grape.shards.health.ShardView;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -51,7 +52,13 @@ final class SharedClient implements AutoCloseable {
     Operations view(Principal principal, String key) {
         Caller caller = new Caller(principal, principal == Principal.ANONYMOUS ? "" : key);
         Operations view = views.get(caller);
-        return view == null || view.client().isClosed() ? addView(caller) : view;
+        if (view != null && !view.client().isClosed()) {
+            return view;
+        }
+        if (NonBlocking.isCurrent()) {
+            throw ApiException.unavailable("the gateway must first connect to its node");
+        }
+        return addView(caller);
     }
 
     private synchronized Operations addView(Caller caller) {

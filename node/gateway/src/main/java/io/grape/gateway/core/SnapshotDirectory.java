@@ -5,9 +5,10 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import io.grape.codecs.Principal;
+import io.grape.common.security.Principal;
 import io.grape.model.Checks;
 import io.grape.model.schema.Names;
+import io.grape.platform.file.Directories;
 import io.grape.platform.file.DurableFile;
 import java.io.File;
 import java.io.FilterOutputStream;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * The snapshot files of one node, as {@code COLLECTION/NAME}, each with its SHA-256 in {@code NAME.checksum}. Every
  * path is built from names without separators, and no symbolic link below the directory is followed. Thread-safe.
  */
-final class SnapshotDirectory {
+record SnapshotDirectory(Path configured, Path root, long minFreeBytes) {
     private static final String SUFFIX = ".snapshot";
     private static final String CHECKSUM_SUFFIX = ".checksum";
     private static final int CHECKSUM_CHARS = 64;
@@ -50,10 +51,6 @@ final class SnapshotDirectory {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd-HH-mm-ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    private final Path configured;
-    private final Path root;
-    private final long minFreeBytes;
-
     /**
      * The address of a file.
      *
@@ -61,12 +58,6 @@ final class SnapshotDirectory {
      * @param name its name
      */
     record Location(@Nullable String collection, String name) {}
-
-    private SnapshotDirectory(Path configured, Path root, long minFreeBytes) {
-        this.configured = configured;
-        this.root = root;
-        this.minFreeBytes = minFreeBytes;
-    }
 
     /** Creates the directory if necessary, and deletes the incomplete files of an earlier process. */
     static SnapshotDirectory open(Path path, long minFreeBytes) throws IOException {
@@ -235,9 +226,7 @@ final class SnapshotDirectory {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.sorted().toList();
-        }
+        return Directories.list(folder);
     }
 
     private static Path checksumOf(Path file) {

@@ -1,6 +1,6 @@
 package io.grape.gateway.core;
 
-import io.grape.codecs.Principal;
+import io.grape.common.security.Principal;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;

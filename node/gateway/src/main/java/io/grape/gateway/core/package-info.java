@@ -1,4 +1,4 @@
-/** What both protocols share: settings, access control, admission, operations and the mapping of errors. */
+/** What both protocols share: settings, access control, the request budget, operations and the mapping of errors. */
 @NullMarked
 package io.grape.gateway.core;
 

@@ -1,6 +1,5 @@
 package io.grape.gateway.grpc;
 
-import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
@@ -16,24 +15,14 @@ import io.grape.model.json.Input;
 import io.grape.model.json.UpdateRequests;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.update.Update;
-import io.qdrant.client.grpc.JsonWithInt.Value;
-import io.qdrant.client.grpc.Points;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * The methods of {@code grape.proto}.
- *
- * <p>They use dynamic messages and a checked-in descriptor, so that the build does not need the native {@code protoc}.
- * {@code GrapeProtoTest} in {@code integrations/tests} checks and regenerates the descriptor.
- */
+/** The methods of {@code grape.proto}. They use dynamic messages, because no classes are generated from it. */
 record GrapeMethods(Host host) {
-    private static final FileDescriptor PROTO = load();
+    private static final FileDescriptor PROTO = QdrantSchema.grape();
 
     List<Rpc> all() {
         return List.of(
@@ -96,7 +85,7 @@ record GrapeMethods(Host host) {
     }
 
     private AdminService admin(RpcCall call) {
-        return new AdminService(call.operations().client(), host.nodeId(), Objects.requireNonNull(host.shards()));
+        return new AdminService(call.operations().client(), host.nodeId(), host.shards());
     }
 
     private static int nodeId(RpcCall call) {
@@ -106,15 +95,5 @@ record GrapeMethods(Host host) {
     private static Rpc rpc(String service, String name, Access access, Consumer<RpcCall> handler) {
         Descriptors.MethodDescriptor method = PROTO.findServiceByName(service).findMethodByName(name);
         return new Rpc(method, DynamicMessage.getDefaultInstance(method.getOutputType()), access, handler);
-    }
-
-    private static FileDescriptor load() {
-        try (InputStream in = GrapeMethods.class.getResourceAsStream("grape.binpb")) {
-            return QdrantSchema.served(FileDescriptor.buildFrom(
-                    FileDescriptorSet.parseFrom(in).getFile(0),
-                    new FileDescriptor[] {Value.getDescriptor().getFile(), Points.getDescriptor()}));
-        } catch (IOException | Descriptors.DescriptorValidationException ex) {
-            throw new IllegalStateException("the descriptor of grape.proto is invalid", ex);
-        }
     }
 }

@@ -20,7 +20,6 @@ import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
-import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -33,6 +32,7 @@ import javax.net.ssl.KeyManager;
 /** The gRPC server of a gateway. Thread-safe. */
 public final class GrpcServer implements AutoCloseable {
     private static final int MAX_CALLS_PER_CONNECTION = 128;
+    private static final int QUIET_CALLS_PER_LOOP = 4;
     private static final Duration MAX_IDLE = Duration.ofMinutes(5);
     private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(1);
 
@@ -56,8 +56,11 @@ public final class GrpcServer implements AutoCloseable {
         TRANSPORT_LOG.setLevel(Level.SEVERE);
         Connections connections = new Connections(backend.connections());
         Transfers transfers = new Transfers(settings.limits(), connections);
+        int loopCount = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
+        var loopReads =
+                new EventLoopReads(() -> transfers.count() > QUIET_CALLS_PER_LOOP * loopCount, System::nanoTime);
         NettyServerBuilder builder = configure(settings)
-                .fallbackHandlerRegistry(new Services(backend))
+                .fallbackHandlerRegistry(new Services(backend, loopReads))
                 .addStreamTracerFactory(transfers)
                 .addStreamTracerFactory(new ServerStreamTracer.Factory() {
                     @Override
@@ -75,9 +78,7 @@ public final class GrpcServer implements AutoCloseable {
             builder.addTransportFilter(filter).intercept(filter);
         }
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
-                Math.max(1, Runtime.getRuntime().availableProcessors() / 4),
-                new DefaultThreadFactory("grape-grpc", true),
-                NioIoHandler.newFactory());
+                loopCount, EventLoopReads.threads("grape-grpc"), NioIoHandler.newFactory());
         long periodNs = settings.limits().clientTimeout().toNanos() / 4;
         var _ = loops.scheduleWithFixedDelay(transfers::closeStalled, periodNs, periodNs, TimeUnit.NANOSECONDS);
         try {

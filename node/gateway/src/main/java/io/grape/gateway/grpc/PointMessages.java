@@ -19,12 +19,13 @@ import io.qdrant.client.grpc.Points;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.FloatBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** Converts the results of reads to messages. Results can be large, so they do not pass through a tree. */
+/**
+ * Converts the results of reads to messages. Results can be large, so they do not pass through a tree.
+ */
 final class PointMessages {
     private PointMessages() {}
 
@@ -100,8 +101,8 @@ final class PointMessages {
         Points.ScoredPoint.Builder point = Points.ScoredPoint.newBuilder()
                 .setId(id(hit.id()))
                 .setScore(hit.score())
-                .setVersion(hit.version());
-        Values.forEachMember(hit.payload(), point::putPayload);
+                .setVersion(hit.version())
+                .setUnknownFields(Values.entries(Points.ScoredPoint.PAYLOAD_FIELD_NUMBER, hit.payload()));
         if (!hit.vectors().isEmpty()) {
             point.setVectors(vectors(hit.vectors()));
         }
@@ -118,8 +119,9 @@ final class PointMessages {
     }
 
     private static Points.RetrievedPoint retrievedPoint(Hit hit) {
-        Points.RetrievedPoint.Builder point = Points.RetrievedPoint.newBuilder().setId(id(hit.id()));
-        Values.forEachMember(hit.payload(), point::putPayload);
+        Points.RetrievedPoint.Builder point = Points.RetrievedPoint.newBuilder()
+                .setId(id(hit.id()))
+                .setUnknownFields(Values.entries(Points.RetrievedPoint.PAYLOAD_FIELD_NUMBER, hit.payload()));
         if (!hit.vectors().isEmpty()) {
             point.setVectors(vectors(hit.vectors()));
         }
@@ -163,16 +165,12 @@ final class PointMessages {
     }
 
     /**
-     * Encodes rows as one packed repeated field. Generated code would add and write them one component at a time. As an
+     * Encodes components as one packed repeated field. Generated code would add and write them one at a time. As an
      * unknown field they are copied whole and have the same encoding, but the message's getters do not return them.
      */
-    private static UnknownFieldSet packedFloats(int fieldNumber, float[]... rows) {
-        byte[] bytes = new byte[rows.length * rows[0].length * Float.BYTES];
-        FloatBuffer components =
-                ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer();
-        for (float[] row : rows) {
-            components.put(row);
-        }
+    private static UnknownFieldSet packedFloats(int fieldNumber, float[] components) {
+        byte[] bytes = new byte[components.length * Float.BYTES];
+        ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(components);
         UnknownFieldSet.Field field = UnknownFieldSet.Field.newBuilder()
                 .addLengthDelimited(UnsafeByteOperations.unsafeWrap(bytes))
                 .build();
@@ -182,13 +180,7 @@ final class PointMessages {
     private static Points.VectorOutput vector(Vector vector) {
         Points.VectorOutput.Builder output = Points.VectorOutput.newBuilder();
         switch (vector) {
-            case Vector.Dense(float[] values) -> {
-                // The deprecated field has the same number as that of a DenseVector, so both share these bytes.
-                Points.DenseVector dense = dense(values);
-                return output.setDense(dense)
-                        .setUnknownFields(dense.getUnknownFields())
-                        .build();
-            }
+            case Vector.Dense(float[] values) -> output.setDense(dense(values));
             case Vector.Sparse sparse -> {
                 Points.SparseVector.Builder message = output.getSparseBuilder()
                         .setUnknownFields(packedFloats(Points.SparseVector.VALUES_FIELD_NUMBER, sparse.values()));
@@ -201,26 +193,9 @@ final class PointMessages {
                     output.getMultiDenseBuilder().addVectors(dense(row));
                 }
             }
+            case Vector.Document document -> throw document.rejection();
             case Vector.Text _ -> throw new IllegalArgumentException("text is stored as a sparse vector");
         }
-        addDeprecatedFields(vector, output);
         return output.build();
-    }
-
-    @SuppressWarnings("deprecation") // Python clients 1.9 to 1.12 read only these fields.
-    private static void addDeprecatedFields(Vector vector, Points.VectorOutput.Builder output) {
-        if (vector instanceof Vector.Sparse sparse) {
-            // Even empty indices must be present, because they mark the vector as sparse.
-            Points.SparseIndices.Builder indices = Points.SparseIndices.newBuilder();
-            for (int index : sparse.indices()) {
-                indices.addData(index);
-            }
-            output.setIndices(indices)
-                    .setUnknownFields(packedFloats(Points.VectorOutput.DATA_FIELD_NUMBER, sparse.values()));
-            return;
-        }
-        float[][] rows = ((Vector.Multi) vector).rows();
-        output.setUnknownFields(packedFloats(Points.VectorOutput.DATA_FIELD_NUMBER, rows))
-                .setVectorsCount(rows.length);
     }
 }

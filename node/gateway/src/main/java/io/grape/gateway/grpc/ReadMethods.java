@@ -48,23 +48,22 @@ final class ReadMethods {
 
     private static Rpc query(MethodDescriptor<?, ?> stub, Function<JsonNode, QueryRequest> decoder) {
         return Rpc.of(stub, Access.READ_COLLECTIONS, call -> {
-            QueryRequest request = call.decodeQuery(call.body(), decoder);
+            QueryRequest request = call.resolve(decoder.apply(call.body()));
             call.result(PointMessages.scored(
                     collection(call, request, 1).query(request).hits()));
         });
     }
 
     private static Rpc batch(MethodDescriptor<?, ?> stub, Function<JsonNode, QueryRequest> decoder) {
-        Function<JsonNode, QueryBatch> batchDecoder = body -> new QueryBatch(body, decoder);
         return Rpc.of(stub, Access.READ_COLLECTIONS, call -> {
-            QueryBatch batch = call.decodeQuery(call.body(), batchDecoder);
+            QueryBatch batch = call.resolve(new QueryBatch(call.body(), decoder));
             call.result(batch.run(call.collection(batch), (_, outcome) -> PointMessages.batchResult(outcome)));
         });
     }
 
     private static Rpc groups(MethodDescriptor<?, ?> stub, Function<JsonNode, QueryRequest> decoder) {
         return Rpc.of(stub, Access.READ_COLLECTIONS, call -> {
-            GroupsRequest request = call.decodeQuery(call.body(), body -> ReadCodec.decodeGroups(body, decoder));
+            GroupsRequest request = call.resolve(ReadCodec.decodeGroups(call.body(), decoder));
             call.result(PointMessages.groups(
                     collection(call, request.query(), request.groupSize()).queryGroups(request)));
         });

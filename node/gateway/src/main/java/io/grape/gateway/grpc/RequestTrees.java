@@ -46,14 +46,14 @@ public final class RequestTrees {
      * Parses a serialized request to its tree.
      *
      * @param isWrite whether to reject the repeated and unset parts that a read may have
-     * @param admission receives the estimated heap use in bytes before the memory is allocated; may block or throw
+     * @param budget receives the estimated heap use in bytes before the memory is allocated; may block or throw
      * @throws ModelException if the bytes are not such a message, or it has no REST equivalent
      */
     public static JsonNode parse(
-            byte[] bytes, Descriptor declared, boolean isWrite, UnknownFields unknown, LongConsumer admission) {
+            byte[] bytes, Descriptor declared, boolean isWrite, UnknownFields unknown, LongConsumer budget) {
         Descriptor type = QdrantSchema.served(declared);
         try {
-            admission.accept(RequestScanner.heapBytes(bytes, type, isWrite, unknown));
+            budget.accept(RequestScanner.heapBytes(bytes, type, isWrite, unknown));
             RequestMessage request = RequestMessage.parse(bytes, type);
             if (isWrite) {
                 WriteMessages.check(request);

@@ -115,6 +115,7 @@ final class RestNames {
             "TokenizerType.Unknown");
 
     private static final Map<FieldDescriptor, Member> MEMBERS = new ConcurrentHashMap<>();
+    private static final Map<EnumValueDescriptor, JsonNode> CONSTANTS = new ConcurrentHashMap<>();
 
     /**
      * The REST form of a field.
@@ -136,6 +137,10 @@ final class RestNames {
 
     /** Returns the string for a constant, or a null node if the constant means that no choice was made. */
     static JsonNode constant(EnumValueDescriptor constant) {
+        return CONSTANTS.computeIfAbsent(constant, RestNames::spell);
+    }
+
+    private static JsonNode spell(EnumValueDescriptor constant) {
         String type = constant.getType().getName();
         String name = constant.getName();
         if (UNSET_CONSTANTS.contains(type + "." + name)) {

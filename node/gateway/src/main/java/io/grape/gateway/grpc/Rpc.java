@@ -41,6 +41,11 @@ record Rpc(Descriptors.MethodDescriptor method, Message response, Access access,
         return role() != null && role() != Role.READ;
     }
 
+    /** Returns whether the method reads points by id. */
+    boolean isRetrieval() {
+        return method.getFullName().equals("qdrant.Points.Get");
+    }
+
     /** Returns how the request treats an unknown field. */
     UnknownFields unknownFields() {
         boolean deletesData = method.getName().startsWith("Delete")

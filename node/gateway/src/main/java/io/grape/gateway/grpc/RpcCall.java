@@ -2,9 +2,10 @@ package io.grape.gateway.grpc;
 
 import com.google.protobuf.Message;
 import io.grape.client.CollectionClient;
-import io.grape.gateway.core.Admission;
+import io.grape.common.NonBlocking;
 import io.grape.gateway.core.CollectionCall;
 import io.grape.gateway.core.Operations;
+import io.grape.gateway.core.RequestBudget;
 import io.grape.gateway.core.TimeLimit;
 import io.grape.model.Checks;
 import io.grape.model.json.Input;
@@ -22,20 +23,17 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The request and response of one executing call. Not thread-safe. */
 final class RpcCall extends CollectionCall {
-    private final Supplier<Operations> operations;
-    private final Supplier<Admission.Permit> permit;
     private final JsonNode body;
     private final boolean isAtomic;
     private final Message.Builder response;
 
     RpcCall(
             Supplier<Operations> operations,
-            Supplier<Admission.Permit> permit,
+            Supplier<RequestBudget.Permit> permit,
             JsonNode body,
             boolean isAtomic,
             Message.Builder response) {
-        this.operations = operations;
-        this.permit = permit;
+        super(operations, permit);
         this.body = body;
         this.isAtomic = isAtomic;
         this.response = response;
@@ -49,7 +47,8 @@ final class RpcCall extends CollectionCall {
     /** Runs a method within the request's timeout. */
     void run(Rpc rpc) {
         Duration timeout = timeout();
-        if (timeout == null) {
+        // A call that cannot wait ends long before any timeout.
+        if (timeout == null || NonBlocking.isCurrent()) {
             rpc.handler().accept(this);
         } else {
             TimeLimit.call(timeout, rpc.mayWrite(), () -> {
@@ -78,18 +77,8 @@ final class RpcCall extends CollectionCall {
         return Input.of(body).get(name);
     }
 
-    @Override
-    protected Operations operations() {
-        return operations.get();
-    }
-
     String collectionName() {
         return get("collection_name").string();
-    }
-
-    @Override
-    protected Admission.Permit permit() {
-        return permit.get();
     }
 
     /** Returns the named collection, limited by the earlier of the request's timeout and the call's deadline. */
@@ -108,9 +97,9 @@ final class RpcCall extends CollectionCall {
         return isAtomic ? collection.atomic() : collection;
     }
 
-    /** Unlike REST, gRPC cannot stream the response while encoding it, and it has every vector in two encodings. */
+    /** Unlike REST, gRPC cannot stream the response while encoding it. */
     private void chargeResult(long heapBytes) {
-        permit.get().charge(5 * heapBytes / 2);
+        permit().charge(5 * heapBytes / 2);
     }
 
     /** Sets the field {@code result} of the response to a scalar, a message or a list of messages. */

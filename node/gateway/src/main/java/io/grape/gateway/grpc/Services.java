@@ -30,10 +30,12 @@ import org.jspecify.annotations.Nullable;
 /** The table of services. It is built on the first call, which keeps the descriptors off the node's start-up path. */
 final class Services extends HandlerRegistry {
     private final Backend backend;
+    private final EventLoopReads loopReads;
     private final Supplier<Map<String, ServerServiceDefinition>> byName = Suppliers.memoize(this::define);
 
-    Services(Backend backend) {
+    Services(Backend backend, EventLoopReads loopReads) {
         this.backend = backend;
+        this.loopReads = loopReads;
     }
 
     @Override
@@ -108,8 +110,9 @@ final class Services extends HandlerRegistry {
     private ServerServiceDefinition define(Descriptors.ServiceDescriptor service, List<Rpc> rpcs) {
         ServiceDescriptor.Builder descriptor = ServiceDescriptor.newBuilder(service.getFullName())
                 .setSchemaDescriptor((ProtoFileDescriptorSupplier) service::getFile);
-        var methods =
-                rpcs.stream().map(rpc -> UnaryHandler.define(backend, rpc)).toList();
+        var methods = rpcs.stream()
+                .map(rpc -> UnaryHandler.define(backend, rpc, loopReads))
+                .toList();
         methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
         ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(descriptor.build());
         methods.forEach(definition::addMethod);

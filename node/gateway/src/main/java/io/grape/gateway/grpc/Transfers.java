@@ -46,6 +46,11 @@ final class Transfers extends ServerStreamTracer.Factory {
         return transfer;
     }
 
+    /** Returns the number of calls in progress. */
+    int count() {
+        return active.size();
+    }
+
     /** Disconnects the clients that take too long to send a request or to read a response. */
     void closeStalled() {
         active.forEach(transfer -> transfer.stalledClient().ifPresent(Connections.Client::close));

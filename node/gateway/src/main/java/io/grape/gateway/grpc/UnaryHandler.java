@@ -5,12 +5,12 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Role;
-import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.DecodedSize;
 import io.grape.gateway.core.Interrupter;
 import io.grape.gateway.core.Operations;
+import io.grape.gateway.core.RequestBudget;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grpc.Context;
@@ -23,18 +23,17 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.ProtoUtils;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Admits, parses, executes and answers one call. The callbacks run on the event loop and must not block. */
-final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
+final class UnaryHandler extends ServerCall.Listener<UnaryHandler.Request> {
     /** A header, because Qdrant's messages have no field for it. */
     private static final Metadata.Key<String> ATOMIC = Metadata.Key.of("atomic", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -43,35 +42,38 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
 
     private final Backend backend;
     private final Rpc rpc;
+    private final EventLoopReads loopReads;
     private final ServerCall<?, Message> call;
     private final String key;
     private final String atomicHeader;
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
     private boolean hasRequest;
     private long requestHeapBytes;
-    private Admission.@Nullable Permit permit;
+    private RequestBudget.@Nullable Permit permit;
     private @Nullable Operations operations;
 
-    private UnaryHandler(Backend backend, Rpc rpc, ServerCall<?, Message> call, Metadata headers) {
+    private UnaryHandler(
+            Backend backend, Rpc rpc, EventLoopReads loopReads, ServerCall<?, Message> call, Metadata headers) {
         this.backend = backend;
         this.rpc = rpc;
+        this.loopReads = loopReads;
         this.call = call;
         this.key = Authorization.key(headers);
         Iterable<String> atomic = headers.getAll(ATOMIC);
         this.atomicHeader = atomic == null ? "false" : String.join(",", atomic);
     }
 
-    static ServerMethodDefinition<Supplier<byte[]>, Message> define(Backend backend, Rpc rpc) {
-        ServerCallHandler<Supplier<byte[]>, Message> handler = (call, headers) -> {
+    static ServerMethodDefinition<Request, Message> define(Backend backend, Rpc rpc, EventLoopReads loopReads) {
+        ServerCallHandler<Request, Message> handler = (call, headers) -> {
             // Every client accepts gzip, but only one that compresses its requests has chosen to spend the time.
             if ("gzip".equals(headers.get(ENCODING))) {
                 call.setCompression("gzip");
             }
             call.request(1);
-            return new UnaryHandler(backend, rpc, call, headers);
+            return new UnaryHandler(backend, rpc, loopReads, call, headers);
         };
         return ServerMethodDefinition.create(
-                MethodDescriptor.newBuilder(new RawRequest(), ProtoUtils.marshaller(rpc.response()))
+                MethodDescriptor.newBuilder(new RawRequest(), new Responses())
                         .setType(MethodDescriptor.MethodType.UNARY)
                         .setFullMethodName(rpc.name())
                         .build(),
@@ -79,17 +81,37 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
     }
 
     @Override
-    public void onMessage(Supplier<byte[]> request) {
+    public void onMessage(Request request) {
         hasRequest = true;
-        backend.grpcThreads().execute(Context.current().wrap(() -> serve(request)));
+        if (!rpc.isRetrieval() || !loopReads.tryAnswer(request.bytes().length, () -> tryServe(request))) {
+            backend.grpcThreads().execute(Context.current().wrap(() -> serve(request)));
+        }
     }
 
-    private void serve(Supplier<byte[]> request) {
+    /** Leaves every failure to {@link #serve}, because the cause may be that this thread cannot wait. */
+    private boolean tryServe(Request request) {
+        Message response;
         try {
-            Message response = execute(request.get());
-            call.sendHeaders(new Metadata());
-            call.sendMessage(response);
-            call.close(Status.OK, new Metadata());
+            response = execute(request.get());
+        } catch (RuntimeException _) {
+            CloseHelper.close(permit);
+            permit = null;
+            return false;
+        }
+        var _ = ended.thenRun(permit()::close);
+        send(response);
+        return true;
+    }
+
+    private void send(Message response) {
+        call.sendHeaders(new Metadata());
+        call.sendMessage(response);
+        call.close(Status.OK, new Metadata());
+    }
+
+    private void serve(Request request) {
+        try {
+            send(execute(request.get()));
         } catch (RuntimeException ex) {
             Status cancelled = Contexts.statusFromCancelled(Context.current());
             if (cancelled != null) {
@@ -146,7 +168,7 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
             execution.run(rpc);
         }
         FieldDescriptor time = response.getDescriptorForType().findFieldByName("time");
-        return (time == null ? response : response.setField(time, (System.nanoTime() - startNs) / 1e9)).build();
+        return (time == null ? response : response.setField(time, (System.nanoTime() - startNs) / 1e9)).buildPartial();
     }
 
     private boolean isAtomic() {
@@ -181,13 +203,13 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         }
         backend.connections().checkCapacity();
         if (rpc.role() == Role.WRITE) {
-            permit = backend.admission().admitWrite(heapBytes);
+            permit = backend.budget().admitWrite(heapBytes);
         } else {
             boolean readsPoints = rpc.role() == Role.READ
                     && rpc.method().getService().getName().equals("Points");
             permit = readsPoints
-                    ? backend.admission().admitRead(heapBytes)
-                    : backend.admission().admit(heapBytes);
+                    ? backend.budget().admitRead(heapBytes)
+                    : backend.budget().admit(heapBytes);
         }
     }
 
@@ -198,14 +220,37 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         return operations;
     }
 
-    private Admission.Permit permit() {
+    private RequestBudget.Permit permit() {
         return Objects.requireNonNull(permit);
     }
 
-    /** Defers errors to the handler, because grpc-java reports those of a marshaller as a fault of the server. */
-    private static final class RawRequest implements MethodDescriptor.Marshaller<Supplier<byte[]>> {
+    /** Defers a failure to the handler, because grpc-java reports that of a marshaller as a fault of the server. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Request(byte[] bytes, @Nullable RuntimeException failure) {
+        byte[] get() {
+            if (failure != null) {
+                throw failure;
+            }
+            return bytes;
+        }
+    }
+
+    private static final class Responses implements MethodDescriptor.Marshaller<Message> {
         @Override
-        public InputStream stream(Supplier<byte[]> request) {
+        public InputStream stream(Message response) {
+            return new ResponseStream(response);
+        }
+
+        /** Never called: a marshaller must offer both directions, but only a client parses responses. */
+        @Override
+        public Message parse(InputStream in) {
+            throw new UnsupportedOperationException("a server reads no responses");
+        }
+    }
+
+    private static final class RawRequest implements MethodDescriptor.Marshaller<Request> {
+        @Override
+        public InputStream stream(Request request) {
             return new ByteArrayInputStream(request.get());
         }
 
@@ -217,16 +262,15 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         }
 
         @Override
-        public Supplier<byte[]> parse(InputStream in) {
+        public Request parse(InputStream in) {
             try {
-                byte[] bytes = in instanceof KnownLength ? readAvailable(in) : in.readAllBytes();
-                return () -> bytes;
-            } catch (IOException | StatusRuntimeException ex) {
-                return () -> {
-                    throw ex instanceof StatusRuntimeException tooLarge
-                            ? tooLarge
-                            : ModelException.malformed("the request cannot be decompressed: " + ex.getMessage());
-                };
+                return new Request(in instanceof KnownLength ? readAvailable(in) : in.readAllBytes(), null);
+            } catch (StatusRuntimeException tooLarge) {
+                return new Request(new byte[0], tooLarge);
+            } catch (IOException ex) {
+                return new Request(
+                        new byte[0],
+                        ModelException.malformed("the request cannot be decompressed: " + ex.getMessage()));
             }
         }
     }

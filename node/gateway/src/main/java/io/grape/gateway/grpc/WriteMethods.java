@@ -15,7 +15,6 @@ import io.qdrant.client.grpc.PointsGrpc;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
-import tools.jackson.databind.JsonNode;
 
 /** The methods of {@code qdrant.Points} that change points or the schema. */
 final class WriteMethods {
@@ -47,15 +46,15 @@ final class WriteMethods {
     }
 
     private static Rpc update(MethodDescriptor<?, ?> stub, String operation) {
-        Function<JsonNode, List<Update>> decoder = body -> List.of(UpdateRequests.decode(operation, body));
         return Rpc.of(stub, Access.WRITE_COLLECTIONS, call -> {
-            Update update = call.decodeUpdate(call.arguments(), decoder).getFirst();
+            Update decoded = UpdateRequests.decode(operation, call.arguments());
+            Update update = call.resolve(List.of(decoded)).getFirst();
             call.result(result(call, Operations.operationId(Operations.update(call.collection(), update))));
         });
     }
 
     private static void batch(RpcCall call) {
-        List<Update> updates = call.decodeUpdate(call.arguments(), UpdateRequests::decodeBatch);
+        List<Update> updates = call.resolve(UpdateRequests.decodeBatch(call.arguments()));
         long operationId = Operations.operationId(call.operations().updateBatch(call.collection(), updates));
         call.result(Collections.nCopies(updates.size(), result(call, operationId)));
     }

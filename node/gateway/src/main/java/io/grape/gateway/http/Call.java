@@ -1,8 +1,8 @@
 package io.grape.gateway.http;
 
-import io.grape.codecs.Principal;
-import io.grape.gateway.core.Admission;
+import io.grape.common.security.Principal;
 import io.grape.gateway.core.Operations;
+import io.grape.gateway.core.RequestBudget;
 import io.grape.gateway.core.SnapshotOperations;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -43,7 +43,7 @@ public interface Call {
     void receiveFile(String field, OutputStream out) throws IOException;
 
     /** Returns the request's share of the limits, once it has been admitted. */
-    Admission.Permit permit();
+    RequestBudget.Permit permit();
 
     /**
      * Turns the connection into a WebSocket. The route must return the result.

@@ -1,9 +1,8 @@
 package io.grape.gateway.http;
 
-import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
+import io.grape.common.security.Principal;
 import io.grape.gateway.core.Access;
-import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.ConnectionLimit.State;
@@ -12,6 +11,7 @@ import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.GzipBody;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.core.OwnUser;
+import io.grape.gateway.core.RequestBudget;
 import io.grape.gateway.core.RequestLog;
 import io.grape.gateway.core.RequestLog.Outcome;
 import io.grape.gateway.core.SnapshotOperations;
@@ -48,7 +48,7 @@ import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/** Takes each request through the browser checks, routing, authorization and admission to its route. Thread-safe. */
+/** Takes each request through the browser checks, routing, authorization and request budget to its route. Thread-safe. */
 final class Dispatcher extends Handler.Abstract {
     private static final long MAX_DISCARDED_BYTES = 256L << 20;
     private static final String OBSERVED = "grape.observed";
@@ -133,7 +133,7 @@ final class Dispatcher extends Handler.Abstract {
         private Fields query = Fields.EMPTY;
         private JsonNode body = MissingNode.getInstance();
         private @Nullable Role role;
-        private Admission.@Nullable Permit permit;
+        private RequestBudget.@Nullable Permit permit;
         private @Nullable Operations operations;
         private @Nullable FrameHandler webSocket;
 
@@ -276,7 +276,7 @@ final class Dispatcher extends Handler.Abstract {
             }
         }
 
-        private Admission.Permit admit() {
+        private RequestBudget.Permit admit() {
             if (permit != null) {
                 return permit;
             }
@@ -284,9 +284,9 @@ final class Dispatcher extends Handler.Abstract {
             try (JsonBody text = new JsonBody(bufferBytes)) {
                 receive(text);
                 permit = switch (role) {
-                    case READ -> backend.admission().admitRead(text.treeBytes());
-                    case WRITE -> backend.admission().admitWrite(text.treeBytes());
-                    case null, default -> backend.admission().admit(text.treeBytes());
+                    case READ -> backend.budget().admitRead(text.treeBytes());
+                    case WRITE -> backend.budget().admitWrite(text.treeBytes());
+                    case null, default -> backend.budget().admit(text.treeBytes());
                 };
                 body = text.parse();
                 // The estimate of the tree already covers decoding an ordinary request.
@@ -379,7 +379,7 @@ final class Dispatcher extends Handler.Abstract {
                 // connects.
                 if (role == Role.READ) {
                     hangUps.watch(connection);
-                    // During overload, many clients leave while they wait for admission.
+                    // During overload, many clients leave while they wait to start.
                     if (elapsedSeconds() * 1000 > HangUpMonitor.INTERVAL_MS) {
                         hangUps.check(connection);
                     }
@@ -408,7 +408,7 @@ final class Dispatcher extends Handler.Abstract {
         }
 
         @Override
-        public Admission.Permit permit() {
+        public RequestBudget.Permit permit() {
             return admit();
         }
 

@@ -1,7 +1,7 @@
 package io.grape.gateway.relay;
 
 import io.grape.client.ClientConfig;
-import io.grape.codecs.Principal;
+import io.grape.common.security.Principal;
 import io.grape.gateway.core.Access;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.GatewaySettings;

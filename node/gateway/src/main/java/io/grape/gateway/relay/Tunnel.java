@@ -1,6 +1,6 @@
 package io.grape.gateway.relay;
 
-import io.grape.codecs.Principal;
+import io.grape.common.security.Principal;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.PeerPublisher;
 import io.grape.transport.RelayProtocol;

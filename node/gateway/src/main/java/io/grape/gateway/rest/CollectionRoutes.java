@@ -26,12 +26,8 @@ final class CollectionRoutes {
 
     static List<Route> all() {
         return List.of(
-                route("GET", "/collections", Access.READ_COLLECTIONS, CollectionRoutes::list),
-                route(
-                        "GET",
-                        COLLECTION,
-                        Access.READ_COLLECTIONS,
-                        call -> call.operations().describe(call.name())),
+                get("/collections", CollectionRoutes::list),
+                get(COLLECTION, call -> call.operations().describe(call.name())),
                 route("PUT", COLLECTION, Access.ADMIN_COLLECTIONS, CollectionRoutes::create),
                 route("PATCH", COLLECTION, Access.ADMIN_COLLECTIONS, CollectionRoutes::update),
                 route(
@@ -39,28 +35,16 @@ final class CollectionRoutes {
                         COLLECTION,
                         Access.ADMIN_COLLECTIONS,
                         call -> Trees.scalar(call.operations().drop(call.name()))),
-                route(
-                        "GET",
+                get(
                         COLLECTION + "/exists",
-                        Access.READ_COLLECTIONS,
                         call -> Trees.object().put("exists", call.operations().exists(call.name()))),
                 route("POST", "/collections/aliases", Access.ADMIN_COLLECTIONS, CollectionRoutes::updateAliases),
-                route(
-                        "GET",
-                        "/aliases",
-                        Access.READ_COLLECTIONS,
-                        call -> Operations.aliases(call.client().listCollections())),
-                route(
-                        "GET",
+                get("/aliases", call -> Operations.aliases(call.client().listCollections())),
+                get(
                         COLLECTION + "/aliases",
-                        Access.READ_COLLECTIONS,
                         call -> Operations.aliases(call.client().findCollection(call.name()).stream()
                                 .toList())),
-                route(
-                        "GET",
-                        COLLECTION + "/shards",
-                        Access.READ_COLLECTIONS,
-                        call -> ShardKeyOperations.list(call.collection())),
+                get(COLLECTION + "/shards", call -> ShardKeyOperations.list(call.collection())),
                 route("PUT", COLLECTION + "/shards", Access.WRITE_COLLECTIONS, CollectionRoutes::createShardKey),
                 route(
                         "POST",
@@ -74,6 +58,10 @@ final class CollectionRoutes {
                         call -> new SchemaChange.DropIndex(call.path("field", PayloadPath::parse))),
                 alter("PUT", "/vectors/{vector}", CollectionRoutes::addVector),
                 alter("DELETE", "/vectors/{vector}", call -> call.path("vector", SchemaChange.DropVector::new)));
+    }
+
+    private static Route get(String path, Function<RestCall, JsonNode> operation) {
+        return route("GET", path, Access.READ_COLLECTIONS, operation);
     }
 
     private static Route alter(String method, String path, Function<RestCall, SchemaChange> decoder) {

@@ -65,16 +65,15 @@ final class ReadRoutes {
             String path,
             Function<JsonNode, QueryRequest> decoder,
             BiFunction<@Nullable QueryRequest, QueryOutcome, JsonNode> encoder) {
-        Function<JsonNode, QueryBatch> batchDecoder = body -> new QueryBatch(body, decoder);
         return List.of(
                 post(path, call -> {
-                    QueryRequest request = call.decodeQuery(call.body(), decoder);
+                    QueryRequest request = call.resolve(decoder.apply(call.body()));
                     QueryResult result = call.collection(request.limit(), request.withPayload(), request.withVectors())
                             .query(request);
                     return encoder.apply(request, new QueryOutcome(result.hits(), null));
                 }),
                 post(path + "/batch", call -> {
-                    QueryBatch batch = call.decodeQuery(call.body(), batchDecoder);
+                    QueryBatch batch = call.resolve(new QueryBatch(call.body(), decoder));
                     return Trees.array(batch.run(call.collection(batch), encoder), response -> response);
                 }));
     }
@@ -100,7 +99,7 @@ final class ReadRoutes {
     }
 
     private static JsonNode groups(RestCall call, Function<JsonNode, QueryRequest> decoder) {
-        GroupsRequest request = call.decodeQuery(call.body(), body -> ReadCodec.decodeGroups(body, decoder));
+        GroupsRequest request = call.resolve(ReadCodec.decodeGroups(call.body(), decoder));
         QueryRequest query = request.query();
         CollectionClient collection =
                 call.collection((long) query.limit() * request.groupSize(), query.withPayload(), query.withVectors());

@@ -5,10 +5,8 @@ import io.grape.client.GrapeClient;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.gateway.core.Access;
-import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.CollectionCall;
-import io.grape.gateway.core.Operations;
 import io.grape.gateway.core.TimeLimit;
 import io.grape.gateway.http.Call;
 import io.grape.gateway.http.QueryParameters;
@@ -45,6 +43,7 @@ final class RestCall extends CollectionCall {
 
     /** Validates the shared query parameters. */
     RestCall(Call call) {
+        super(call::operations, call::permit);
         this.call = call;
         // A read that ignored the key would return the points of other tenants.
         if (call.queryNames().contains("shard_key")) {
@@ -141,18 +140,8 @@ final class RestCall extends CollectionCall {
         return call.body();
     }
 
-    @Override
-    protected Operations operations() {
-        return call.operations();
-    }
-
     GrapeClient client() {
         return operations().client();
-    }
-
-    @Override
-    protected Admission.Permit permit() {
-        return call.permit();
     }
 
     @Override

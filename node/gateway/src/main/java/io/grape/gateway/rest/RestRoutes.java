@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Assembles Qdrant's REST API with the node's probes, metrics and status pages. */
 public final class RestRoutes {
@@ -69,19 +70,13 @@ public final class RestRoutes {
             if (page.status() == 200) {
                 return Reply.text(200, success);
             }
+            if (host.authenticate("") != null) {
+                return reply(page);
+            }
             // The reasons can name files and collections, and a probe needs no key.
-            return host.authenticate("") == null
-                    ? Reply.json(
-                            page.status(),
-                            Trees.object()
-                                    .put("node", host.nodeId())
-                                    .put("status", "unavailable")
-                                    .set(
-                                            "reasons",
-                                            Trees.array(
-                                                    List.of("see /cluster/health, which needs an API key"),
-                                                    Trees::scalar)))
-                    : reply(page);
+            ObjectNode summary = Trees.object().put("node", host.nodeId()).put("status", "unavailable");
+            summary.putArray("reasons").add("see /cluster/health, which needs an API key");
+            return Reply.json(page.status(), summary);
         });
     }
 

@@ -7,7 +7,6 @@ import io.grape.model.json.Trees;
 import io.grape.model.json.UpdateRequests;
 import io.grape.model.update.Update;
 import java.util.List;
-import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 
 /** Routes that change points. */
@@ -30,15 +29,15 @@ final class WriteRoutes {
     }
 
     private static Route write(String method, String path, String operation) {
-        Function<JsonNode, List<Update>> decoder = body -> List.of(UpdateRequests.decode(operation, body));
         return RestCall.route(method, RestCall.POINTS + path, Access.WRITE_COLLECTIONS, call -> {
-            Update update = call.decodeUpdate(call.body(), decoder).getFirst();
+            Update decoded = UpdateRequests.decode(operation, call.body());
+            Update update = call.resolve(List.of(decoded)).getFirst();
             return call.updated(Operations.operationId(Operations.update(call.collection(), update)));
         });
     }
 
     private static JsonNode batch(RestCall call) {
-        List<Update> operations = call.decodeUpdate(call.body(), UpdateRequests::decodeBatch);
+        List<Update> operations = call.resolve(UpdateRequests.decodeBatch(call.body()));
         long operationId = Operations.operationId(call.operations().updateBatch(call.collection(), operations));
         return Trees.array(operations, _ -> call.updated(operationId));
     }

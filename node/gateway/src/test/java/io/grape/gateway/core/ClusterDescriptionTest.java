@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.client.GrapeClient;
 import io.grape.gateway.TestCluster;
 import io.grape.model.json.Trees;
-import io.grape.shards.ShardTable;
-import io.grape.shards.health.Health;
 import io.grape.shards.health.ShardView;
+import java.lang.reflect.Proxy;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -45,22 +44,12 @@ class ClusterDescriptionTest {
     @Test
     void newReplicaIsPartialAndHasATransfer() {
         send("PUT", "described-b", "{}");
-        ShardView growing = new ShardView() {
-            @Override
-            public ShardTable table() {
-                return cluster.host(0).shards().table();
-            }
-
-            @Override
-            public Health health() {
-                return Health.GREEN;
-            }
-
-            @Override
-            public List<Integer> learnersOf(int groupId) {
-                return List.of(7);
-            }
-        };
+        ShardView growing = (ShardView) Proxy.newProxyInstance(
+                ShardView.class.getClassLoader(),
+                new Class<?>[] {ShardView.class},
+                (_, method, arguments) -> method.getName().equals("learnersOf")
+                        ? List.of(7)
+                        : method.invoke(cluster.host(0).shards(), arguments));
         try (GrapeClient client =
                 GrapeClient.connect(cluster.node(0).clientConfig().build())) {
             assertThat(new ClusterDescription(client, 0, growing)

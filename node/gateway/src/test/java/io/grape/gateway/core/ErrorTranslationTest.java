@@ -54,12 +54,6 @@ class ErrorTranslationTest {
         assertThat(limited.retryAfterSeconds()).isEqualTo(seconds);
     }
 
-    @Test
-    void rateLimitOfAnOldNodeGivesNoRetryAfter() {
-        ApiException limited = translate(ErrorCode.RATE_LIMITED, ErrorDetails.NONE.withRetryAfterMs(1000));
-        assertThat(limited.retryAfterSeconds()).isZero();
-    }
-
     @ParameterizedTest
     @CsvSource({"max_length, 400", "max_points_count, 500", "'', 500"})
     void partialWriteBlamesTheRequestOnlyForALongText(String setting, int status) {

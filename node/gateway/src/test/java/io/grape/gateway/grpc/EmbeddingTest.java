@@ -450,6 +450,21 @@ class EmbeddingTest {
     }
 
     @Test
+    void failedQueriesOfABatchKeepTheirPositions() {
+        ok("PUT", "/points", upsert("a<1,0>"));
+        JsonNode results = ok(
+                "POST",
+                "/points/query/batch",
+                "{'on_error':'fail_query','searches':[{'limit':0},{'query':a<2,0>},{'using':'v','query':x<1,0>},"
+                        + "{'using':'v','query':{'text':'1,0'}},{'query':{'text':'3,0'}}]}");
+        assertThat(results.at("/0/error/message").asString()).contains("limit");
+        assertThat(results.at("/1/points/0/score").asInt()).isEqualTo(2);
+        assertThat(results.at("/2/error/message").asString()).contains("not configured");
+        assertThat(results.at("/3/error/message").asString()).contains("no recorded embedding model");
+        assertThat(results.at("/4/points/0/score").asInt()).isEqualTo(3);
+    }
+
+    @Test
     void waitingRequestsAreBoundedAndHoldNoPermits() {
         var limits = new GatewaySettings.Limits(1 << 20, 2, 1000, 64 << 20, Duration.ofSeconds(30));
         try (Gateway small = Gateway.start(TestSettings.loopback(limits), cluster.host(0))) {

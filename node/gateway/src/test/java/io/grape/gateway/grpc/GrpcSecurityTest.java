@@ -57,7 +57,7 @@ class GrpcSecurityTest {
 
     @Test
     void onlyHealthChecksWorkWithoutAValidKey() {
-        Services services = new Services(new Backend(cluster.host(0), GatewaySettings.Limits.defaults()));
+        Services services = new Services(new Backend(cluster.host(0), GatewaySettings.Limits.defaults()), null);
         try (TextClient client = new TextClient(cluster.gateway(0))) {
             for (String header : List.of("unrelated", "api-key", "authorization")) {
                 client.header(header, "Bearer wrong");

@@ -9,10 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The node counts plain upserts, gets and deletes under their own kinds, and general ones as updates and searches. */
+/** The node counts plain upserts and deletes under their own kinds, and general ones as updates. */
 class PlainRequestsTest {
     @Test
-    void simpleRestAndGrpcRequestsReachTheNodeAsPlainMessages(@TempDir Path directory) {
+    void simpleRestAndGrpcWritesReachTheNodeAsPlainMessages(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.start(directory, 1, false);
                 TextClient grpc = new TextClient(cluster.gateway(0))) {
             try (GrapeClient client =
@@ -23,13 +23,11 @@ class PlainRequestsTest {
                     "PUT",
                     "/collections/c/points",
                     "{'points':[{'id':1,'vector':[1],'payload':{'a':1}}]}".replace('\'', '"'));
-            cluster.send("GET", "/collections/c/points/1", "");
             cluster.send("POST", "/collections/c/points/delete", "{\"points\":[1]}");
             grpc.call("Points/Upsert", "collection_name:'c' points{id{num:1} vectors{vector{data:1}}}");
-            grpc.call("Points/Get", "collection_name:'c' ids{num:1}");
             grpc.call("Points/Delete", "collection_name:'c' points{points{ids{num:1}}}");
 
-            for (String kind : List.of("upsert", "get", "delete")) {
+            for (String kind : List.of("upsert", "delete")) {
                 String count = "grape_request_seconds_count{kind=\"" + kind + "\",outcome=\"ok\"} ";
                 Wait.until(
                         "two requests of kind " + kind,

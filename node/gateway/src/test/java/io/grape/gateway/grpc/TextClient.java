@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Calls any method by name, with requests in protobuf's text format. */
 final class TextClient implements AutoCloseable {
-    static final List<Rpc> METHODS = new Services(new Backend(null, GatewaySettings.Limits.defaults())).methods();
+    static final List<Rpc> METHODS = new Services(new Backend(null, GatewaySettings.Limits.defaults()), null).methods();
 
     private final ManagedChannel connection;
     Channel channel;

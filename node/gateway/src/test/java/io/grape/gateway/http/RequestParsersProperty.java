@@ -14,7 +14,8 @@ import io.grape.model.Datetimes;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
-import io.grape.model.json.Documents;
+import io.grape.model.Vector;
+import io.grape.model.embedding.Documents;
 import io.grape.model.json.QueryCodec;
 import io.grape.model.json.ReadCodec;
 import io.grape.model.json.SchemaCodec;
@@ -63,8 +64,8 @@ class RequestParsersProperty {
             SchemaRequests::createIndex,
             SchemaCodec::decodeAliasActions,
             body -> SchemaCodec.decodeUpdate(TuningOptions.check(body)),
-            Documents::ofQuery,
-            Documents::ofUpdate);
+            body -> Documents.replace(QueryCodec.decode(body), (_, _) -> Vector.dense(1)),
+            body -> Documents.replace(UpdateRequests.decodeBatch(body), (_, _) -> Vector.dense(1)));
 
     @SeededTest(cases = 2)
     void json(long seed) throws IOException {

@@ -8,12 +8,12 @@ import io.grape.cluster.placement.PlacementPolicy;
 import io.grape.raft.core.RaftLimits;
 import io.grape.raft.core.RaftTiming;
 import io.grape.raft.pipeline.PipelineConfig;
+import io.grape.reads.control.NodeIdentity;
 import io.grape.shards.ShardTable;
 import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.table.NodeSpec;
 import io.grape.store.config.NodeLimits;
-import io.grape.store.query.NodeIdentity;
 import java.util.List;
 
 /**

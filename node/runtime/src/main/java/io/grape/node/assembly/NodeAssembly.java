@@ -8,6 +8,7 @@ import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.ClusterUidProposer;
 import io.grape.cluster.metadata.MetadataMembershipReconciler;
 import io.grape.cluster.monitor.ClusterClock;
+import io.grape.cluster.monitor.ClusterMonitor;
 import io.grape.cluster.monitor.LinkMonitor;
 import io.grape.cluster.monitor.MonitorComponents;
 import io.grape.cluster.monitor.PeerComparisons;
@@ -23,10 +24,10 @@ import io.grape.cluster.placement.PlacementRequestHandler;
 import io.grape.cluster.placement.ReplicaReconciler;
 import io.grape.cluster.placement.StorageIdentityCheck;
 import io.grape.cluster.rebalance.SettledStats;
-import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.AutomaticIndexReportDecoder;
 import io.grape.codecs.sbe.ReplicaHealthDecoder;
+import io.grape.common.MemoryBudget;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.journal.Journal;
@@ -37,15 +38,21 @@ import io.grape.raft.pipeline.PeerSender;
 import io.grape.raft.pipeline.PipelinePorts;
 import io.grape.raft.pipeline.ReadyReads;
 import io.grape.raft.pipeline.StallDetector;
+import io.grape.reads.ReadHandlers;
+import io.grape.reads.control.ControlContext;
+import io.grape.reads.points.LocalWorkers;
+import io.grape.reads.points.QueryContext;
+import io.grape.reads.points.QueryPool;
+import io.grape.reads.points.QueryWorker;
 import io.grape.server.ClusterNodes;
 import io.grape.server.EndpointAnnouncer;
 import io.grape.server.RequestReplies;
 import io.grape.server.embedding.EmbeddingEndpoint;
 import io.grape.server.ingress.InboundAgent;
 import io.grape.server.ingress.Ingress;
-import io.grape.server.ingress.IngressContext;
 import io.grape.server.ingress.LogChangeReader;
 import io.grape.server.ingress.ReadBarriers;
+import io.grape.server.security.AccessRules;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
@@ -54,10 +61,6 @@ import io.grape.shards.health.Problem;
 import io.grape.store.capacity.NodeResources;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.query.LocalWorkers;
-import io.grape.store.query.QueryContext;
-import io.grape.store.query.QueryPool;
-import io.grape.store.query.QueryWorker;
 import io.grape.transport.NodeStreams;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +79,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.IntHashSet;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.CompositeAgent;
+import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -129,7 +133,7 @@ public final class NodeAssembly {
      * @param onMonitorThread the agents that scan stores
      * @param isScanning tells the monitor thread whether those agents have more work
      * @param indexReports exchanges automatic indexes, on any thread
-     * @param monitoring the digests and shard loads
+     * @param monitor the digests and shard loads
      * @param comparisons detect broken links, slow nodes and wrong clocks; {@code ingress} runs them
      * @param isUndecided tests whether a group's replicas differ without a majority
      */
@@ -142,7 +146,7 @@ public final class NodeAssembly {
             List<Agent> onMonitorThread,
             BooleanSupplier isScanning,
             Agent indexReports,
-            MonitorComponents monitoring,
+            ClusterMonitor monitor,
             PeerComparisons comparisons,
             IntPredicate isUndecided) {}
 
@@ -238,6 +242,11 @@ public final class NodeAssembly {
         return barriers;
     }
 
+    /** Returns the rules by which the node authorizes requests. */
+    public AccessRules accessRules() {
+        return AccessRules.of(groups, replicas.cluster());
+    }
+
     /** Creates the agents. Call once. */
     public Agents connect(Ports ports) {
         RaftGroup metadata = replicas.get(HostedGroups.METADATA).raft();
@@ -249,34 +258,29 @@ public final class NodeAssembly {
                 settings.limits(),
                 settings.nodeId(),
                 ports.sessionPolicy());
-        var sources = new MonitorComponents.Sources(
+        int heartbeatMs = (int) TimeUnit.NANOSECONDS.toMillis(settings.timing().heartbeatIntervalNs());
+        var monitoring = MonitorComponents.of(
                 groups,
                 replicas.cluster(),
+                heartbeatMs,
+                settings.balance(),
                 this::leaderChanges,
                 ports.latency(),
                 ports.resources().pressure(),
-                ports.threads());
-        int heartbeatMs = (int) TimeUnit.NANOSECONDS.toMillis(settings.timing().heartbeatIntervalNs());
-        var monitoring = MonitorComponents.of(settings.nodeId(), heartbeatMs, settings.balance(), sources, clock);
-        monitoring.monitor().peers().observe(metadata);
-        Agent queryAgents = connectPipelines(
-                ports,
-                new SettledStats(monitoring.monitor(), monitoring.monitor().rebalance()));
+                ports.threads(),
+                clock);
+        ClusterMonitor monitor = monitoring.monitor();
+        monitor.peers().observe(metadata);
+        Agent queryAgents = connectPipelines(ports, new SettledStats(monitor, monitor.rebalance()));
         PeerComparisons comparisons = newComparisons(ports);
-        InboundAgent ingress = newIngress(ports, sessions, monitoring, comparisons);
+        InboundAgent ingress = newIngress(ports, sessions, monitor, comparisons);
         var health = new ReplicaHealthMonitor(groups, HostedGroup::digests, ports.peers(), this::resign, clock);
         ingress.setReportHandler(ReplicaHealthDecoder.TEMPLATE_ID, health::onReport);
         var indexReports = new AutomaticIndexAgent(groups, ports.peers(), clock);
         ingress.setReportHandler(AutomaticIndexReportDecoder.TEMPLATE_ID, indexReports::onReport);
         Proposer local = Proposer.into(rings);
         var endpoints = new EndpointAnnouncer(
-                ports.endpoints(),
-                ports.peers(),
-                nodes,
-                groups.metadata(),
-                local,
-                monitoring.monitor().peers()::suspected,
-                clock);
+                ports.endpoints(), ports.peers(), nodes, groups.metadata(), local, monitor.peers()::suspected, clock);
         var uid = new ClusterUidProposer(groups.metadata(), replicas.cluster(), ports.candidateUid(), local, clock);
         var expiry = new ExpiryAgent(groups::dataGroups, clock, comparisons.clock()::reachedMs);
         var reaper = new DroppedCollectionReaper(
@@ -294,7 +298,7 @@ public final class NodeAssembly {
                 List.of(monitoring.agent(), expiry, reaper),
                 () -> monitoring.agent().isScanning() || expiry.isBusy(),
                 indexReports,
-                monitoring,
+                monitor,
                 comparisons,
                 health::isUndecided);
     }
@@ -331,7 +335,7 @@ public final class NodeAssembly {
     }
 
     private InboundAgent newIngress(
-            Ports ports, SessionManager sessions, MonitorComponents monitoring, PeerComparisons comparisons) {
+            Ports ports, SessionManager sessions, ClusterMonitor monitor, PeerComparisons comparisons) {
         var admin = new PlacementRequestHandler(
                 groups.metadata(),
                 replicas.get(HostedGroups.METADATA).raft(),
@@ -346,40 +350,46 @@ public final class NodeAssembly {
                         newReplies()),
                 clock,
                 newReplies());
-        var context = new IngressContext(
+        var ingress = new Ingress(
+                ports.streams(),
+                rings,
+                sessions,
+                newReplies(),
+                groups,
                 replicas.cluster(),
                 settings.limits(),
-                settings.limits().inFlightBytes(),
                 settings.clientExpiryMs(),
                 ports.admission(),
                 ports.resources(),
                 comparisons.clock()::timestampMs,
                 comparisons.clock()::nowMs,
                 ports.embeddings());
-        return new Ingress(ports.streams(), rings, sessions, newReplies(), groups, context)
-                .createAgent(monitoring.monitor(), comparisons, admin, settings.migrationLimits(), ports.peers());
+        return ingress.createAgent(
+                monitor,
+                comparisons,
+                admin,
+                settings.placement().initialLayout(),
+                settings.migrationLimits(),
+                ports.peers());
     }
 
     /** Creates a worker that executes the reads in {@link #queries}. */
-    public QueryWorker newQueryWorker(QueryWorker.Setup setup, QueryContext context) {
-        return new QueryWorker(queries, setup, context, newReplies());
+    public QueryWorker newQueryWorker(QueryWorker.Setup setup, QueryContext context, ControlContext control) {
+        ReplyPublisher replies = newReplies();
+        return new QueryWorker(queries, setup, groups, () -> ReadHandlers.create(context, control, replies));
     }
 
-    /** Creates the state of read handlers, which add the supplied problems and capacity to status replies. */
-    public QueryContext newQueryContext(
-            Supplier<List<Problem>> problems, IntFunction<Capacity> capacity, @Nullable LocalWorkers helpers) {
+    /** Creates the state of the handlers that read points. */
+    public QueryContext newQueryContext(@Nullable LocalWorkers helpers) {
+        EpochClock expiryClock = Objects.requireNonNull(clusterClock, "connect() has not been called")::nowMs;
         return new QueryContext(
-                settings.identity(),
-                groups,
-                replicas.cluster(),
-                settings.limits(),
-                MAX_REPLY_BYTES,
-                resultBudget,
-                problems,
-                capacity,
-                replicas.storage.purger(),
-                Objects.requireNonNull(clusterClock, "connect() has not been called")::nowMs,
-                helpers);
+                groups, settings.limits(), MAX_REPLY_BYTES, resultBudget, queries.counters(), expiryClock, helpers);
+    }
+
+    /** Creates the state of the control handlers, which add the supplied problems and capacity to status replies. */
+    public ControlContext newControlContext(Supplier<List<Problem>> problems, IntFunction<Capacity> capacity) {
+        return new ControlContext(
+                settings.identity(), groups, replicas.cluster(), problems, capacity, replicas.storage.purger());
     }
 
     /** Returns a thread-safe proposer to the metadata group, whichever node leads it. Commands can be lost. */

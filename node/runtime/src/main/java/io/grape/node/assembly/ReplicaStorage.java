@@ -1,11 +1,12 @@
 package io.grape.node.assembly;
 
+import io.grape.durability.checkpoint.CheckpointCounter;
+import io.grape.platform.Counters;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftTrace;
 import io.grape.raft.core.SnapshotStore;
 import io.grape.raft.pipeline.GroupSlot;
-import io.grape.store.checkpoint.CheckpointCounters;
-import io.grape.store.query.Purger;
+import io.grape.reads.control.Purger;
 import io.grape.store.request.Replies;
 import io.grape.store.state.StateMachine;
 import io.grape.store.storage.StoreFactory;
@@ -50,7 +51,7 @@ public interface ReplicaStorage {
         SnapshotStore snapshots();
 
         /** Returns the checkpoint counters. */
-        CheckpointCounters counters();
+        Counters<CheckpointCounter> counters();
 
         /** Returns the voters at bootstrap; empty if the node or the group joined later. */
         List<Integer> initialVoters();

@@ -1,8 +1,8 @@
 package io.grape.node.config;
 
 import io.grape.cluster.MemberConfig;
-import io.grape.store.config.Setting;
-import io.grape.store.config.Settings;
+import io.grape.common.config.Setting;
+import io.grape.common.config.Settings;
 import io.grape.transport.driver.IdleMode;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

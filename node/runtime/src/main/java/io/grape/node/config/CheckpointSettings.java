@@ -1,7 +1,7 @@
 package io.grape.node.config;
 
-import io.grape.store.config.Setting;
-import io.grape.store.config.Settings;
+import io.grape.common.config.Setting;
+import io.grape.common.config.Settings;
 
 /** Checkpoint triggers, log retention and snapshot transfer limits. */
 public record CheckpointSettings(

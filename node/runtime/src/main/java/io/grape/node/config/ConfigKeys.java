@@ -1,8 +1,8 @@
 package io.grape.node.config;
 
+import io.grape.common.config.SettingValue;
+import io.grape.common.config.Settings;
 import io.grape.server.security.ServerKey;
-import io.grape.store.config.SettingValue;
-import io.grape.store.config.Settings;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.grape.node.config;
 
-import io.grape.store.config.SettingValue;
-import io.grape.store.config.Settings;
+import io.grape.common.config.SettingValue;
+import io.grape.common.config.Settings;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.grape.node.config;
 
 import io.grape.codecs.GrapeException;
+import io.grape.common.config.SettingValue;
+import io.grape.common.config.Settings;
 import io.grape.model.NameSuggester;
 import io.grape.model.json.PointCodec;
 import io.grape.model.schema.RecordedModel;
 import io.grape.server.embedding.EmbeddingModel;
-import io.grape.store.config.SettingValue;
-import io.grape.store.config.Settings;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

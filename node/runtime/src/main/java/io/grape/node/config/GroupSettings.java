@@ -1,12 +1,12 @@
 package io.grape.node.config;
 
-import io.grape.cluster.placement.GroupGrowth;
 import io.grape.codecs.GrapeException;
+import io.grape.common.config.Setting;
+import io.grape.common.config.Setting.OnJoin;
+import io.grape.common.config.Settings;
 import io.grape.shards.ShardTable;
+import io.grape.shards.replicas.Layout;
 import io.grape.shards.replicas.ReplicaPlanner;
-import io.grape.store.config.Setting;
-import io.grape.store.config.Setting.OnJoin;
-import io.grape.store.config.Settings;
 
 /**
  * Sharding and replica placement settings. The shard and group settings are fixed at bootstrap and must match on all
@@ -30,7 +30,7 @@ public record GroupSettings(
                 syntax = "integer or per-node",
                 onJoin = OnJoin.ASSIGNED,
                 description = "Number of data groups, fixed at bootstrap; 0 keeps one until the cluster is "
-                        + "partitioned, and then one per node; per-node gives every node one from the start")
+                        + "partitioned, and then one per node; per-node creates the cluster partitioned")
         int groups,
 
         @Setting(
@@ -75,16 +75,18 @@ public record GroupSettings(
 
     /** Returns whether the number of data groups never changes. */
     public boolean isFixed() {
-        return growth() == GroupGrowth.FIXED;
+        return groups > 0;
     }
 
-    /** Returns when the cluster adds data groups. */
-    public GroupGrowth growth() {
-        return switch (groups) {
-            case AUTOMATIC -> placement.autoPartition() ? GroupGrowth.AUTOMATIC : GroupGrowth.MANUAL;
-            case ONE_PER_NODE -> GroupGrowth.PER_NODE;
-            default -> GroupGrowth.FIXED;
-        };
+    /** Returns the layout of a new cluster. */
+    public Layout initialLayout() {
+        if (groups == ONE_PER_NODE) {
+            return Layout.PARTITIONED;
+        }
+        if (isFixed()) {
+            return Layout.FIXED;
+        }
+        return placement.autoPartition() ? Layout.AUTOMATIC : Layout.FULL_COPIES;
     }
 
     int groupsAtBootstrap(int members) {

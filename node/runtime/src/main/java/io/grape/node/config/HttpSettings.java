@@ -1,7 +1,7 @@
 package io.grape.node.config;
 
-import io.grape.store.config.Setting;
-import io.grape.store.config.Settings;
+import io.grape.common.config.Setting;
+import io.grape.common.config.Settings;
 import java.util.List;
 
 /** Settings of the HTTP and gRPC servers that {@code grape serve} runs beside the node. */

@@ -1,10 +1,10 @@
 package io.grape.node.config;
 
 import io.grape.cluster.MemberConfig;
+import io.grape.common.config.Setting.OnJoin;
+import io.grape.common.config.SettingValue;
+import io.grape.common.config.Settings;
 import io.grape.platform.file.DurableFile;
-import io.grape.store.config.Setting.OnJoin;
-import io.grape.store.config.SettingValue;
-import io.grape.store.config.Settings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,8 +34,6 @@ public final class JoinedConfig {
                         .put(setting.name(), YamlValues.toYaml(setting));
             }
         }
-        // A node that is rolled back to 0.4 would reject the key.
-        cluster.remove("auto-partition", false);
         cluster.put("members", YamlValues.members(members));
         if (!leader.groups().isFixed()) {
             // The default depends on cluster.replicas, which may differ from its value at bootstrap.

@@ -1,8 +1,8 @@
 package io.grape.node.config;
 
+import io.grape.common.config.Setting;
+import io.grape.common.config.Settings;
 import io.grape.raft.journal.JournalBackEnd;
-import io.grape.store.config.Setting;
-import io.grape.store.config.Settings;
 
 /**
  * Journal and checkpoint settings.

@@ -3,12 +3,12 @@ package io.grape.node.config;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.config.SettingValue;
+import io.grape.common.config.Settings;
 import io.grape.model.NameSuggester;
 import io.grape.platform.file.IoErrors;
 import io.grape.raft.journal.SyncPolicy;
 import io.grape.server.security.ServerKey;
-import io.grape.store.config.SettingValue;
-import io.grape.store.config.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * sync:    {policy: force}
  * </pre>
  *
- * <p>Each key is declared by a {@link io.grape.store.config.Setting}, and listed in docs/reference/configuration.md.
+ * <p>Each key is declared by a {@link io.grape.common.config.Setting}, and listed in docs/reference/configuration.md.
  */
 public final class NodeConfigFile {
     private static final String DEFAULT_ENDPOINT = "localhost:" + NodeConfig.DEFAULT_PORT;
@@ -72,7 +72,24 @@ public final class NodeConfigFile {
     /** Like {@link #load(Path, Map)}, with the UDP {@code host:port} of a node whose configuration lists no members. */
     public static NodeConfig load(Path file, String endpoint, Map<String, String> environment) {
         Path directory = file.toAbsolutePath().resolveSibling("");
-        return new NodeConfigFile(sections(readFile(file), environment), directory, environment).build(endpoint);
+        String yaml = readFile(file);
+        Map<String, String> overrides = new HashMap<>(environment);
+        Object ca = sections(yaml, Map.of()).getOrDefault("tls", Map.of()).get("ca");
+        Path caOfFile = ca == null ? null : YamlValues.resolve(directory, "tls.ca", ca.toString());
+        if (caOfFile != null && Files.exists(caOfFile) && !environment.containsKey("GRAPE_TLS_CERTIFICATE")) {
+            requireSameCa(caOfFile, overrides.remove("GRAPE_TLS_CA"));
+        }
+        return new NodeConfigFile(sections(yaml, overrides), directory, environment).build(endpoint);
+    }
+
+    /** {@code GRAPE_TLS_CA} is also the default of {@code --tls-ca}, so a shell may have it for another cluster. */
+    private static void requireSameCa(Path ofFile, @Nullable String variable) {
+        if (variable != null
+                && !(Files.exists(Path.of(variable))
+                        && readFile(Path.of(variable)).equals(readFile(ofFile)))) {
+            throw NodeConfig.invalid("GRAPE_TLS_CA names " + variable + ", which is not a copy of tls.ca, " + ofFile
+                    + "; unset the variable if it is meant for commands, or else remove tls.ca from the file");
+        }
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.grape.node.config;
 
+import io.grape.common.config.Setting;
+import io.grape.common.config.Setting.OnJoin;
+import io.grape.common.config.Settings;
 import io.grape.raft.core.RaftTiming;
-import io.grape.store.config.Setting;
-import io.grape.store.config.Setting.OnJoin;
-import io.grape.store.config.Settings;
 
 /** Intervals and timeouts for Raft, journal syncs and client expiry. */
 public record NodeTiming(

@@ -1,10 +1,10 @@
 package io.grape.node.config;
 
 import io.grape.cluster.monitor.BalanceSettings;
+import io.grape.common.config.Setting;
+import io.grape.common.config.Settings;
 import io.grape.server.embedding.EmbeddingModel;
 import io.grape.server.security.ServerKey;
-import io.grape.store.config.Setting;
-import io.grape.store.config.Settings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

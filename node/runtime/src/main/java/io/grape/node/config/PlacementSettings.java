@@ -1,10 +1,10 @@
 package io.grape.node.config;
 
+import io.grape.common.config.Setting;
+import io.grape.common.config.Setting.OnJoin;
+import io.grape.common.config.Settings;
 import io.grape.shards.replicas.ReplicaTable;
 import io.grape.shards.table.NodeSpec;
-import io.grape.store.config.Setting;
-import io.grape.store.config.Setting.OnJoin;
-import io.grape.store.config.Settings;
 
 /** Replica placement settings. Except for the zone and weight, the metadata leader's values apply. */
 public record PlacementSettings(
@@ -46,8 +46,8 @@ public record PlacementSettings(
                 defaultValue = "false",
                 onJoin = OnJoin.COPIED,
                 description =
-                        "Partition the cluster as soon as its nodes outnumber cluster.replicas, instead of giving "
-                                + "each a full copy")
+                        "Create the cluster so that it partitions itself as soon as its nodes outnumber cluster.replicas, "
+                                + "instead of giving each a full copy; no effect on an existing cluster")
         boolean autoPartition) {
     /** Replicates every group to every node, up to nine replicas. */
     public static final int EVERY_NODE = 0;

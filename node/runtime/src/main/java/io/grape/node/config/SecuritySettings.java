@@ -1,11 +1,11 @@
 package io.grape.node.config;
 
+import io.grape.common.config.Setting;
 import io.grape.server.security.AuditLog;
 import io.grape.server.security.Authenticator;
 import io.grape.server.security.KeyAuthenticator;
 import io.grape.server.security.ServerKey;
 import io.grape.server.security.TokenAuthenticator;
-import io.grape.store.config.Setting;
 import io.grape.transport.Channels;
 import io.grape.transport.tls.TlsFiles;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.grape.node.config;
 
-import io.grape.store.config.Setting;
+import io.grape.common.config.Setting;
 
 /** The threading mode and thread counts of a node. They may differ between nodes and between starts. */
 public record ThreadSettings(

@@ -1,8 +1,8 @@
 package io.grape.node.config;
 
 import io.grape.cluster.MemberConfig;
-import io.grape.store.config.SettingValue;
-import io.grape.store.config.Settings;
+import io.grape.common.config.SettingValue;
+import io.grape.common.config.Settings;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -20,7 +20,17 @@ class ReplicaLifecycleTest {
     void replicaIsDeletedOnlyAfterItsReportedRemoval(
             String name, long reportedIndex, int nodeId, long localIndex, boolean expected) {
         var placement = new GroupReplicas(
-                1, 1, GroupPhase.SERVING, false, List.of(1), reportedIndex, List.of(1), List.of(2), List.of());
+                1,
+                1,
+                GroupPhase.SERVING,
+                false,
+                List.of(1),
+                reportedIndex,
+                List.of(1),
+                List.of(2),
+                List.of(),
+                List.of(),
+                List.of());
         assertThat(ReplicaLifecycle.isRemoved(placement, nodeId, index -> localIndex > index))
                 .isEqualTo(expected);
     }

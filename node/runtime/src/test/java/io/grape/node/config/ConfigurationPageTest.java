@@ -2,9 +2,9 @@ package io.grape.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.store.config.Setting.OnJoin;
-import io.grape.store.config.SettingValue;
-import io.grape.store.config.Settings;
+import io.grape.common.config.Setting.OnJoin;
+import io.grape.common.config.SettingValue;
+import io.grape.common.config.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

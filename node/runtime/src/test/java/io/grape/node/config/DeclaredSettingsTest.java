@@ -3,9 +3,9 @@ package io.grape.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.common.config.SettingValue;
+import io.grape.common.config.Settings;
 import io.grape.node.TestSettings;
-import io.grape.store.config.SettingValue;
-import io.grape.store.config.Settings;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -59,7 +59,7 @@ class DeclaredSettingsTest {
         assertThat(JoinedConfig.format(leader, 4, leader.members())).isEqualTo("""
                 node: {id: 4}
                 clients: {expiry-ms: 3600000}
-                cluster: {groups: 0, initial-groups: 1, members: [{id: 0, endpoint: 'localhost:9410'}], replace-after-s: 600, replicas: 3, shards: 1024}
+                cluster: {auto-partition: false, groups: 0, initial-groups: 1, members: [{id: 0, endpoint: 'localhost:9410'}], replace-after-s: 600, replicas: 3, shards: 1024}
                 consistency-check: {interval-s: 3600}
                 limits: {drop-retention-s: 7, max-clients: 4096, max-collections: 65534}
                 raft: {election-timeout-ms: 400, heartbeat-ms: 50}

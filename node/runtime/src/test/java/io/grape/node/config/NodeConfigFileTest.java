@@ -179,6 +179,33 @@ class NodeConfigFileTest {
     }
 
     @Test
+    void caOfCommandsDoesNotReplaceTheConfiguredOne() throws IOException {
+        Path file =
+                Files.writeString(directory.resolve("node.yaml"), "tls: {certificate: n.pem, key: n.key, ca: ca.pem}");
+        Path own = Files.writeString(directory.resolve("ca.pem"), "this cluster");
+        String copy = Path.of("")
+                .toAbsolutePath()
+                .relativize(Files.copy(own, directory.resolve("copy.pem")))
+                .toString();
+        Path other = Files.writeString(directory.resolve("other.pem"), "another cluster");
+        Map<String, String> shell = Map.of("GRAPE_TLS_CA", other.toString());
+
+        assertThatThrownBy(() -> NodeConfigFile.load(file, shell))
+                .hasMessageContainingAll("GRAPE_TLS_CA", other.toString(), own.toString(), "unset");
+        assertThatThrownBy(() -> ca(file, Map.of("GRAPE_TLS_CA", "absent.pem")))
+                .hasMessageContainingAll("GRAPE_TLS_CA", "absent.pem", "unset");
+        assertThat(ca(file, Map.of("GRAPE_TLS_CA", copy))).isEqualTo(own);
+        assertThat(ca(file, Map.of("GRAPE_TLS_CA", other.toString(), "GRAPE_TLS_CERTIFICATE", "o.pem")))
+                .isEqualTo(other);
+        Files.delete(own);
+        assertThat(ca(file, shell)).isEqualTo(other);
+    }
+
+    private static Path ca(Path file, Map<String, String> environment) {
+        return NodeConfigFile.load(file, environment).operation().security().ca();
+    }
+
+    @Test
     void singleNodeAppliesEnvironmentOverrides() {
         NodeConfig config = NodeConfigFile.single(directory, 9999, Map.of("GRAPE_LIMITS_MAX_K", "7"));
         assertThat(config.endpoint()).isEqualTo("localhost:9999");

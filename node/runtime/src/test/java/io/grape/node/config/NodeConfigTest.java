@@ -2,8 +2,8 @@ package io.grape.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.durability.checkpoint.CheckpointPolicy;
 import io.grape.raft.core.RaftTiming;
-import io.grape.store.checkpoint.CheckpointPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.grape.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
+import io.grape.common.security.Principal;
 import io.grape.server.security.AuditLog;
 import io.grape.server.security.Authenticator;
 import io.grape.server.security.ServerKey;

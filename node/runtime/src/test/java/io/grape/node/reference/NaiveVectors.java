@@ -26,6 +26,7 @@ final class NaiveVectors {
             case Vector.Multi multi ->
                 Stream.of(multi.rows()).map(values -> row(values, i -> i)).toList();
             case Vector.Sparse sparse -> List.of(row(sparse.values(), i -> sparse.indices()[i]));
+            case Vector.Document document -> throw document.rejection();
             case Vector.Text text -> List.of(map(frequencies(text), _ -> 1));
         };
     }

@@ -1,5 +1,6 @@
 package io.grape.node.reference;
 
+import io.grape.engine.text.TextAnalyzer;
 import io.grape.model.GeoPoint;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
@@ -17,7 +18,6 @@ import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.model.update.WriteFilters;
-import io.grape.query.text.TextAnalyzer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.grape.server.embedding;
 
 import io.grape.codecs.MessageLimits;
+import io.grape.common.config.Setting;
 import io.grape.model.json.Trees;
-import io.grape.store.config.Setting;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

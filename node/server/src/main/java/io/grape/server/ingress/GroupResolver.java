@@ -13,17 +13,11 @@ import io.grape.store.group.HostedGroups;
  *
  * <p>The group itself verifies ownership later. Confined to the ingress thread. Does not allocate.
  */
-final class GroupResolver {
+record GroupResolver(ShardRouter router) {
     /** Returned if the request specifies no group and more than one could apply. */
     static final int AMBIGUOUS = -2;
 
     private static final int FIRST_DATA_GROUP = 1;
-
-    private final ShardRouter router;
-
-    GroupResolver(ShardRouter router) {
-        this.router = router;
-    }
 
     /** Returns the target group of a validated request, or {@link #AMBIGUOUS}. */
     @HotPath

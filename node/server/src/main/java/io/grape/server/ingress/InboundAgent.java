@@ -20,22 +20,20 @@ import io.grape.codecs.sbe.RegisterNodeDecoder;
 import io.grape.codecs.sbe.RemoveDroppedDecoder;
 import io.grape.codecs.sbe.ReplicaHealthDecoder;
 import io.grape.codecs.sbe.ShardLoadsDecoder;
+import io.grape.platform.Counters;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.InboundRouter;
-import io.grape.server.metrics.RoutingMetrics;
+import io.grape.server.metrics.IngressCounter;
 import io.grape.server.session.SessionManager;
 import io.grape.store.group.HostedGroups;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.NodeStreams;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjIntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Polls the node's subscriptions, validates frames and copies them into the pipelines' rings. Also drives
@@ -47,9 +45,6 @@ import org.slf4j.LoggerFactory;
  * <p>Runs on the ingress thread, which also runs the metadata group's pipeline.
  */
 public final class InboundAgent implements Agent {
-    private static final Logger LOG = LoggerFactory.getLogger(InboundAgent.class);
-    private static final int DROPS_PER_LOG_ENTRY = 1000;
-
     /** Maximum fragments per duty cycle. Over a network, one vector may span several fragments. */
     private static final int RAFT_FRAGMENT_LIMIT = 512;
 
@@ -64,6 +59,7 @@ public final class InboundAgent implements Agent {
     private final LinkMonitor links;
     private final MigrationDriver migrations;
     private final ClusterLoads loads;
+    private final Counters<IngressCounter> counters;
     private final NanoClock clock;
     private final int maxMessageLength;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -73,32 +69,26 @@ public final class InboundAgent implements Agent {
     private final Int2ObjectHashMap<ObjIntConsumer<DirectBuffer>> reportHandlers = new Int2ObjectHashMap<>();
 
     private long nowNs;
-    private long olderPeerFrames;
-    private volatile long malformedFrames;
-    private volatile long ringFullCount;
-    private final AtomicLong peerMessages = new AtomicLong();
 
     InboundAgent(
-            NodeStreams transport,
-            InboundRouter rings,
+            Ingress ingress,
             RequestDispatcher dispatcher,
-            SessionManager sessions,
             List<PeriodicTask> tasks,
             ClusterMonitor monitors,
             LinkMonitor links,
-            MigrationDriver migrations,
-            IngressContext context) {
-        this.transport = transport;
-        this.rings = rings;
+            MigrationDriver migrations) {
+        this.transport = ingress.transport();
+        this.rings = ingress.rings();
         this.dispatcher = dispatcher;
-        this.sessions = sessions;
+        this.sessions = ingress.sessions();
         this.tasks = tasks.toArray(PeriodicTask[]::new);
         this.peers = monitors.peers();
         this.links = links;
         this.migrations = migrations;
         this.loads = monitors.loads();
-        this.clock = context.resources().clock();
-        this.maxMessageLength = context.limits().maxMessageLength();
+        this.counters = sessions.requestMetrics().ingress();
+        this.clock = ingress.resources().clock();
+        this.maxMessageLength = ingress.limits().maxMessageLength();
     }
 
     @Override
@@ -123,16 +113,14 @@ public final class InboundAgent implements Agent {
      * leader and knows all of its fields.
      */
     @HotPath
-    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private boolean onRaft(DirectBuffer message, int offset, int length, int aeronSessionId) {
-        if (FrameValidator.validate(message, offset, length) != ErrorCode.OK || length > rings.maxLength()) {
-            malformedFrames++;
-            if (FrameValidator.isFromOlderRelease(message, offset, length)) {
-                onOlderPeer(header.wrap(message, offset).version());
-            }
+        if (FrameValidator.validate(message, offset, length) != ErrorCode.OK
+                || length > rings.maxLength()
+                || header.wrap(message, offset).version() < FrameValidator.MIN_PEER_VERSION) {
+            counters.incrementRelease(IngressCounter.MALFORMED_FRAMES);
             return true;
         }
-        int templateId = header.wrap(message, offset).templateId();
+        int templateId = header.templateId();
         links.onContact(peers.onFrame(message, offset, nowNs), templateId == AppendEntriesDecoder.TEMPLATE_ID);
         boolean accepted = switch (templateId) {
             case PlacementCommandDecoder.TEMPLATE_ID,
@@ -162,22 +150,8 @@ public final class InboundAgent implements Agent {
             }
             default -> rings.offerRaft(message, offset, length, nowNs);
         };
-        if (accepted) {
-            peerMessages.setRelease(peerMessages.getPlain() + 1);
-        } else {
-            ringFullCount++;
-        }
+        counters.incrementRelease(accepted ? IngressCounter.PEER_MESSAGES : IngressCounter.RING_FULL);
         return accepted;
-    }
-
-    private void onOlderPeer(int schemaVersion) {
-        if (olderPeerFrames++ % DROPS_PER_LOG_ENTRY == 0) {
-            LOG.error(
-                    "Dropping messages from a node of a release before 0.4.0: schemaVersion={} dropped={}. The releases cannot"
-                            + " share a cluster; move the data with 'grape backup create' and 'grape backup restore'",
-                    schemaVersion,
-                    olderPeerFrames);
-        }
     }
 
     /**
@@ -194,7 +168,6 @@ public final class InboundAgent implements Agent {
     }
 
     @HotPath
-    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private boolean onIngress(DirectBuffer message, int offset, int length, int aeronSessionId) {
         ErrorCode code = FrameValidator.validate(message, offset, length);
         if (code == ErrorCode.OK && length > maxMessageLength) {
@@ -203,7 +176,7 @@ public final class InboundAgent implements Agent {
         if (code == ErrorCode.OK) {
             dispatcher.onFrame(message, offset, length, nowNs);
         } else {
-            malformedFrames++;
+            counters.incrementRelease(IngressCounter.MALFORMED_FRAMES);
             dispatcher.onInvalidFrame(message, offset, length, maxMessageLength, code, nowNs);
         }
         return true;
@@ -215,37 +188,6 @@ public final class InboundAgent implements Agent {
      */
     public void setReportHandler(int templateId, ObjIntConsumer<DirectBuffer> handler) {
         reportHandlers.put(templateId, handler);
-    }
-
-    /** Returns the number of frames rejected before decoding. Thread-safe. */
-    public long malformedFrames() {
-        return malformedFrames;
-    }
-
-    /** Returns the routing outcome counters for sharded requests. Thread-safe. */
-    public RoutingMetrics routingMetrics() {
-        return dispatcher.routingMetrics();
-    }
-
-    /** Returns the number of client reads of points, collections and changes. Thread-safe. */
-    @HotPath
-    public long reads() {
-        return dispatcher.reads();
-    }
-
-    /** Returns the number of frames received for unknown sessions. Thread-safe. */
-    public long unknownSessions() {
-        return dispatcher.unknownSessions();
-    }
-
-    /** Returns the number of messages received from peers, except on the bulk stream. Thread-safe. */
-    public long peerMessages() {
-        return peerMessages.getAcquire();
-    }
-
-    /** Returns how often a Raft frame was deferred because the ring was full. Thread-safe. */
-    public long ringFullCount() {
-        return ringFullCount;
     }
 
     @Override

@@ -13,9 +13,13 @@ import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.InboundRouter;
 import io.grape.raft.pipeline.PeerSender;
+import io.grape.server.embedding.EmbeddingEndpoint;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.shards.migration.MigrationLimits;
+import io.grape.shards.replicas.Layout;
+import io.grape.store.capacity.NodeResources;
+import io.grape.store.config.NodeLimits;
 import io.grape.store.digest.ConsistencyCheckTask;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
@@ -24,6 +28,8 @@ import io.grape.store.state.StateLimits;
 import io.grape.transport.NodeStreams;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import org.agrona.concurrent.EpochClock;
 
 /**
  * Builds an {@link InboundAgent} from its dependencies.
@@ -33,7 +39,14 @@ import java.util.List;
  * @param sessions client sessions
  * @param replies publisher owned by the ingress thread
  * @param groups the groups hosted on this node
- * @param context limits and services for request handling
+ * @param cluster the state of the metadata group
+ * @param limits request limits
+ * @param clientExpiryMs idle time after which a client's deduplication state expires
+ * @param admission validates the operations of updates, and scans for their points
+ * @param resources the clocks, the free space, and the pressure that slows those scans
+ * @param dropClock the time at which a retention period starts, or 0 while that is unknown
+ * @param expiryClock the time by which points expire, or 0 while that is unknown
+ * @param embeddings the endpoints of the configured embedding models
  */
 public record Ingress(
         NodeStreams transport,
@@ -41,7 +54,14 @@ public record Ingress(
         SessionManager sessions,
         ReplyPublisher replies,
         HostedGroups groups,
-        IngressContext context) {
+        ClusterState cluster,
+        NodeLimits limits,
+        int clientExpiryMs,
+        Executor admission,
+        NodeResources resources,
+        EpochClock dropClock,
+        EpochClock expiryClock,
+        List<EmbeddingEndpoint> embeddings) {
     /** The session id of internal proposals, which need no response. */
     static final long NO_SESSION = -1;
 
@@ -51,19 +71,20 @@ public record Ingress(
      * @param monitors the health of peers and the load of shards
      * @param comparisons exchange reports with the peers
      * @param admin handles replica placement requests
-     * @param limits shard migration limits
+     * @param initialLayout the layout of a new cluster
+     * @param migrationLimits shard migration limits
      * @param network sends messages to peers
      */
     public InboundAgent createAgent(
             ClusterMonitor monitors,
             PeerComparisons comparisons,
             AdminRequests admin,
-            MigrationLimits limits,
+            Layout initialLayout,
+            MigrationLimits migrationLimits,
             PeerSender network) {
         Proposer proposals = Proposer.into(rings);
         List<PeriodicTask> tasks = new ArrayList<>();
-        long originNs = context.resources().clock().nanoTime();
-        ClusterState cluster = context.cluster();
+        long originNs = resources.clock().nanoTime();
         tasks.add(monitors.peers()::doWork);
         tasks.add(comparisons.slowNodes());
         tasks.add(comparisons.links());
@@ -73,10 +94,10 @@ public record Ingress(
         tasks.add(admin::doWork);
         tasks.add(nowNs -> monitors.loads().sendReport(network, nowNs));
 
-        tasks.add(new CatalogPropagator(groups, cluster, proposals));
+        tasks.add(new CatalogPropagator(groups, cluster, initialLayout, proposals));
 
         MigrationDriver migrations =
-                new MigrationDriver(groups, cluster, proposals, limits, monitors.migrations(), network);
+                new MigrationDriver(groups, cluster, proposals, migrationLimits, monitors.migrations(), network);
         tasks.add(migrations);
 
         RebalanceController rebalance = new RebalanceController(
@@ -85,17 +106,14 @@ public record Ingress(
         InlineHandler rebalanceRequests =
                 (request, _) -> rebalance.handle(request.decode(new RebalanceRequestDecoder()), replies);
         var adminHandlers = new RequestDispatcher.AdminHandlers(migrations::request, rebalanceRequests, admin);
-        RequestDispatcher dispatcher = new RequestDispatcher(sessions, replies, rings, groups, context, adminHandlers);
         return new InboundAgent(
-                transport, rings, dispatcher, sessions, tasks, monitors, comparisons.links(), migrations, context);
+                this, new RequestDispatcher(this, adminHandlers), tasks, monitors, comparisons.links(), migrations);
     }
 
     private PeriodicTask newGroupTask(HostedGroup group, Proposer proposals, long originNs, long checkIntervalNs) {
         PeriodicTask time = newReplicatedClock(group, proposals, originNs);
-        var limits = new LimitsReconciler(
-                group,
-                new StateLimits(context.limits().maxClients(), context.limits().maxCollections()),
-                proposals);
+        var replicatedLimits =
+                Reconciler.ofLimits(group, new StateLimits(limits.maxClients(), limits.maxCollections()), proposals);
         var check = new ConsistencyCheckTask(
                 group.digests(),
                 group.status()::isLeader,
@@ -103,11 +121,9 @@ public record Ingress(
                 (command, length) -> proposals.offer(group.groupId(), command, length),
                 checkIntervalNs);
         boolean isMetadata = group.groupId() == HostedGroups.METADATA;
-        var features = new FeatureActivator(
+        var features = Reconciler.ofFeatureVersion(
                 group,
-                isMetadata
-                        ? context.cluster()::maxFeatureVersion
-                        : groups.metadata().state()::featureVersion,
+                isMetadata ? cluster::maxFeatureVersion : groups.metadata().state()::featureVersion,
                 proposals);
         boolean isChecked = !isMetadata && checkIntervalNs > 0;
         return nowNs -> {
@@ -116,7 +132,7 @@ public record Ingress(
                     .pendingWrites()
                     .settle(group.appliedIndex().getAsLong(), group.status().lastIndex(), nowNs);
             return time.doWork(nowNs)
-                    + limits.doWork(nowNs)
+                    + replicatedLimits.doWork(nowNs)
                     + features.doWork(nowNs)
                     + (isChecked ? check.doWork(nowNs) : 0);
         };
@@ -128,7 +144,7 @@ public record Ingress(
                 () -> status.isLeader() ? status.term() : ReplicatedClock.NOT_LEADER,
                 group.state()::clientCount,
                 (command, length) -> proposals.offer(group.groupId(), command, length),
-                context.clientExpiryMs(),
+                clientExpiryMs,
                 originNs);
     }
 }

@@ -2,10 +2,10 @@ package io.grape.server.ingress;
 
 import io.grape.cluster.migration.MigrationRequester;
 import io.grape.codecs.BackPressure;
-import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MoveShardDecoder;
+import io.grape.common.HandlerRegistry;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardRouter;

@@ -1,31 +1,39 @@
 package io.grape.server.ingress;
 
-import io.grape.codecs.FrameValidator;
-import io.grape.codecs.LocalLink;
-import io.grape.codecs.Principal;
+import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.QueryEncoder;
+import io.grape.common.NonBlocking;
+import io.grape.common.security.Principal;
+import io.grape.model.stage.GroupResult;
+import io.grape.model.stage.LocalLink;
+import io.grape.model.stage.Stage;
 import io.grape.raft.pipeline.ReadConsistency;
+import io.grape.reads.control.Listings;
+import io.grape.reads.points.LocalWorkers;
 import io.grape.server.metrics.RequestMetrics;
+import io.grape.server.security.AccessRules;
 import io.grape.server.security.Authenticator;
-import io.grape.server.security.CollectionAuthorizer;
+import io.grape.shards.ShardTable;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.query.LocalWorkers;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's end of a {@link LocalLink}. It applies the rules by which {@link RequestDispatcher} admits a read, and
- * declines where that would reject. Thread-safe.
+ * The node's end of a {@link LocalLink}. It declines a read that a session would reject. Thread-safe.
  *
  * @param ingress runs a task on the ingress thread, and wakes it
  */
 public record LocalReads(
         HostedGroups groups,
         Authenticator authenticator,
+        AccessRules access,
         ReadBarriers barriers,
         Executor ingress,
         LocalWorkers workers,
@@ -33,6 +41,9 @@ public record LocalReads(
         implements LocalLink {
     /** A pipeline that takes longer may be hung, in which case the client's session finds another replica. */
     private static final long MAX_BARRIER_MS = 500;
+
+    private static final int HEADER_BYTES =
+            MessageHeaderEncoder.ENCODED_LENGTH + QueryEncoder.BLOCK_LENGTH + QueryEncoder.bodyHeaderLength();
 
     @Override
     public boolean isAvailable(int groupId) {
@@ -45,30 +56,61 @@ public record LocalReads(
     }
 
     @Override
-    public @Nullable DirectBuffer read(byte[] credentials, boolean isGateway, DirectBuffer frame, int length) {
+    public @Nullable GroupResult read(Caller caller, Target target, List<Stage> stages) {
         long arrivalNs = System.nanoTime();
-        RequestView request = new RequestView();
-        if (FrameValidator.validate(frame, 0, length) != ErrorCode.OK
-                || !request.tryWrap(frame, 0, length)
-                || !request.operation().isSheddable()) {
+        RequestView request = headerOf(target);
+        Principal principal = authenticator.authenticate(caller.credentials());
+        HostedGroup group = servingReplica(target.groupId());
+        if (principal == null
+                || group == null
+                || access.authorize(principal, request, group) != ErrorCode.OK
+                || !awaitLevel(request, group)) {
             return null;
         }
-        Principal caller = authenticator.authenticate(credentials);
-        HostedGroup group = servingReplica(request.groupId());
-        if (caller == null || group == null || !isPermitted(caller, request, group) || !awaitLevel(request, group)) {
-            return null;
+        GroupResult result = workers.execute(request, stages, () -> authenticator.isValid(principal), arrivalNs);
+        if (result != null) {
+            metrics.onLocalRead(request, !caller.isGateway(), System.nanoTime() - arrivalNs);
         }
-        DirectBuffer reply = workers.execute(request, caller, () -> authenticator.isValid(caller), arrivalNs);
-        if (reply != null) {
-            metrics.onLocalRead(request, !isGateway, reply.capacity(), System.nanoTime() - arrivalNs);
-        }
-        return reply;
+        return result;
     }
 
-    private static boolean isPermitted(Principal caller, RequestView request, HostedGroup group) {
-        return caller.allows(request.operation().templateId())
-                && CollectionAuthorizer.authorize(caller, request, group) == ErrorCode.OK
-                && request.operation().minFeatureVersion() <= group.state().featureVersion();
+    @Override
+    public @Nullable Listing list(Caller caller, String name) {
+        Principal principal = authenticator.authenticate(caller.credentials());
+        ShardTable table = groups.router().table();
+        if (principal == null
+                || !principal.allows(Operation.LIST_COLLECTIONS.templateId())
+                || !table.groups().stream().allMatch(group -> groups.get(group.groupId()) != null)
+                || !groups.all().stream().allMatch(this::isCurrentSoleVoter)) {
+            return null;
+        }
+        return workers.tryRun(context ->
+                Listings.ofNode(groups, name, principal, context.expiryClock().time()));
+    }
+
+    private boolean isCurrentSoleVoter(HostedGroup group) {
+        long readIndex = group.status().soleVoterReadIndex();
+        return readIndex >= 0
+                && Math.max(readIndex, group.minReadIndex())
+                        <= group.appliedIndex().getAsLong()
+                && groups.mayServe(group)
+                && !group.isQuarantined();
+    }
+
+    /** Returns a {@code Query} without a body, because authorization, strict mode and traces all read a request's header. */
+    private static RequestView headerOf(Target target) {
+        UnsafeBuffer frame = new UnsafeBuffer(new byte[HEADER_BYTES]);
+        new QueryEncoder()
+                .wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder())
+                .groupId(target.groupId())
+                .collectionId(target.collectionId())
+                .nameHash(target.nameHash())
+                .consistency(target.consistency())
+                .minPosition(target.minPosition())
+                .timeoutMs(target.timeoutMs());
+        RequestView request = new RequestView();
+        request.tryWrap(frame, 0, HEADER_BYTES);
+        return request;
     }
 
     /** Involves the pipeline only if the required index is unknown or has not been applied. */
@@ -83,6 +125,6 @@ public record LocalReads(
         }
         int level = requiredIndex < 0 ? ReadConsistency.LINEARIZABLE : ReadConsistency.AT_LEAST_INDEX;
         long timeoutNs = TimeUnit.MILLISECONDS.toNanos(Math.min(MAX_BARRIER_MS, request.timeoutMs()));
-        return barriers.await(ingress, group.groupId(), level, requiredIndex, timeoutNs);
+        return !NonBlocking.isCurrent() && barriers.await(ingress, group.groupId(), level, requiredIndex, timeoutNs);
     }
 }

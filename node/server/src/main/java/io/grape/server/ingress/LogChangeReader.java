@@ -2,7 +2,6 @@ package io.grape.server.ingress;
 
 import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.Operation;
-import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ChangesReplyEncoder;
 import io.grape.codecs.sbe.EntryType;
@@ -15,6 +14,7 @@ import io.grape.codecs.sbe.ReadChangesDecoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.common.security.Principal;
 import io.grape.model.PointId;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.log.UpdateBatches;

@@ -1,12 +1,12 @@
 package io.grape.server.ingress;
 
 import io.grape.codecs.BackPressure;
-import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ChangePinDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PinAction;
+import io.grape.common.security.Principal;
 import io.grape.store.backup.ScopedPins;
 import io.grape.store.backup.WriteHold;
 import io.grape.store.group.HostedGroup;

@@ -1,5 +1,7 @@
 package io.grape.server.ingress;
 
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.InboundRouter;
 import io.grape.raft.pipeline.RequestSink;
@@ -16,9 +18,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Lets any thread wait until a local replica meets a consistency level. The pipeline holds a <i>ticket</i> exactly as it holds a
- * read. A ticket is a positive 64-bit number, which is shorter than any request. Thread-safe.
+ * read. Thread-safe.
  */
 public final class ReadBarriers {
+    /** A ticket is a message header with this template id, which no message has, followed by a positive 64-bit number. */
+    private static final int TICKET_TEMPLATE_ID = 0;
+
+    private static final int NUMBER_OFFSET = MessageHeaderDecoder.ENCODED_LENGTH;
+    private static final int TICKET_BYTES = NUMBER_OFFSET + Long.BYTES;
+
     private final InboundRouter rings;
     private final Map<Long, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
     private final AtomicLong tickets = new AtomicLong();
@@ -52,10 +60,11 @@ public final class ReadBarriers {
     }
 
     private void offer(long ticket, int groupId, int consistency, long minIndex) {
-        UnsafeBuffer body = new UnsafeBuffer(new byte[Long.BYTES]);
-        body.putLong(0, ticket);
+        UnsafeBuffer body = new UnsafeBuffer(new byte[TICKET_BYTES]);
+        new MessageHeaderEncoder().wrap(body, 0).templateId(TICKET_TEMPLATE_ID);
+        body.putLong(NUMBER_OFFSET, ticket);
         if (!rings.of(groupId)
-                .offerRead(groupId, Ingress.NO_SESSION, ticket, consistency, minIndex, body, 0, Long.BYTES)) {
+                .offerRead(groupId, Ingress.NO_SESSION, ticket, consistency, minIndex, body, 0, TICKET_BYTES)) {
             complete(ticket, false);
         }
     }
@@ -76,6 +85,8 @@ public final class ReadBarriers {
     /** Returns a sink for a pipeline that ends the waits, and passes its decisions on other requests to {@code requests}. */
     public RequestSink before(RequestSink requests) {
         return new RequestSink() {
+            private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+
             @Override
             public void onRejected(long sessionId, long correlationId, int reason, int leaderNodeId) {
                 if (sessionId == Ingress.NO_SESSION && correlationId > 0) {
@@ -87,10 +98,10 @@ public final class ReadBarriers {
 
             @Override
             public boolean onReadReady(int groupId, DirectBuffer body, int offset, int length) {
-                if (length != Long.BYTES) {
+                if (header.wrap(body, offset).templateId() != TICKET_TEMPLATE_ID) {
                     return requests.onReadReady(groupId, body, offset, length);
                 }
-                complete(body.getLong(offset), true);
+                complete(body.getLong(offset + NUMBER_OFFSET), true);
                 return true;
             }
         };

@@ -1,8 +1,8 @@
 package io.grape.server.ingress;
 
-import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.FragmentDecoder;
+import io.grape.common.MemoryBudget;
 import io.grape.store.request.ResponseSender;
 import io.grape.transport.MessageAssembler;
 import java.util.Iterator;

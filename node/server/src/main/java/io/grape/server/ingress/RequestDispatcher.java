@@ -8,9 +8,7 @@ import io.grape.cluster.migration.MigrationRequester;
 import io.grape.codecs.BackPressure;
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.Operation;
-import io.grape.codecs.Principal;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -21,18 +19,21 @@ import io.grape.codecs.sbe.SessionCloseDecoder;
 import io.grape.codecs.sbe.SessionConnectDecoder;
 import io.grape.codecs.sbe.SessionCredentialsDecoder;
 import io.grape.codecs.sbe.SessionKeepAliveDecoder;
+import io.grape.common.HandlerRegistry;
+import io.grape.common.security.Principal;
+import io.grape.platform.Counters;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.InboundRouter;
 import io.grape.raft.pipeline.ReadConsistency;
+import io.grape.server.metrics.IngressCounter;
 import io.grape.server.metrics.RequestMetrics;
-import io.grape.server.metrics.RoutingMetrics;
+import io.grape.server.security.AccessRules;
 import io.grape.server.security.AdminAction;
 import io.grape.server.security.CollectionAuthorizer;
 import io.grape.server.session.ErrorMessages;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.store.admission.CandidateScan;
-import io.grape.store.admission.FeatureGate;
 import io.grape.store.admission.WriteAdmission;
 import io.grape.store.admission.WriteLimits;
 import io.grape.store.capacity.ClientPressure;
@@ -42,7 +43,6 @@ import io.grape.store.group.HostedGroups;
 import java.nio.ByteOrder;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +69,7 @@ final class RequestDispatcher {
     private final ReplyPublisher replies;
     private final InboundRouter rings;
     private final HostedGroups groups;
-    private final FeatureGate features;
+    private final AccessRules access;
     private final WriteAdmission writes;
     private final AdmissionQueue admission;
     private final EmbedHandler embeddings;
@@ -85,11 +85,9 @@ final class RequestDispatcher {
     private final SessionCredentialsDecoder credentials = new SessionCredentialsDecoder();
     private final UnsafeBuffer writableFrame = new UnsafeBuffer();
 
-    private final RoutingMetrics routingMetrics = new RoutingMetrics();
+    private final Counters<IngressCounter> counters;
     private long requestNs;
     private OptionalLong activationDeadlineNs = OptionalLong.empty();
-    private volatile long unknownSessions;
-    private final AtomicLong reads = new AtomicLong();
 
     /**
      * The handlers of admin requests.
@@ -100,41 +98,36 @@ final class RequestDispatcher {
      */
     record AdminHandlers(MigrationRequester migrations, InlineHandler rebalance, AdminRequests admin) {}
 
-    RequestDispatcher(
-            SessionManager sessions,
-            ReplyPublisher replies,
-            InboundRouter rings,
-            HostedGroups groups,
-            IngressContext context,
-            AdminHandlers adminHandlers) {
-        this.cluster = context.cluster();
-        this.sessions = sessions;
-        this.replies = replies;
-        this.rings = rings;
-        this.groups = groups;
-        this.features = new FeatureGate(groups, node -> cluster.registry().featureVersion(node));
-        this.assembler = new RequestAssembler(context.limits().maxMessageLength(), replies);
+    RequestDispatcher(Ingress ingress, AdminHandlers adminHandlers) {
+        this.cluster = ingress.cluster();
+        this.sessions = ingress.sessions();
+        this.replies = ingress.replies();
+        this.rings = ingress.rings();
+        this.groups = ingress.groups();
+        this.access = AccessRules.of(groups, cluster);
+        this.assembler = new RequestAssembler(ingress.limits().maxMessageLength(), replies);
         this.groupResolver = new GroupResolver(groups.router());
         this.requestMetrics = sessions.requestMetrics();
+        this.counters = requestMetrics.ingress();
         var limits = new WriteLimits(
-                context.limits(),
-                context.maxInFlightBytes(),
+                ingress.limits(),
+                ingress.limits().inFlightBytes(),
                 Runtime.getRuntime().maxMemory(),
-                context.resources().withWallClock(context.dropClock()),
-                context.expiryClock());
-        this.writes =
-                new WriteAdmission(groups, limits, features, replies::principal, (_, group) -> checkAccess(group));
+                ingress.resources().withWallClock(ingress.dropClock()),
+                ingress.expiryClock());
+        this.writes = new WriteAdmission(
+                groups, limits, access.features(), replies::principal, (_, group) -> checkAccess(group));
         var scans = new ScanQueue(
-                context.admission(),
-                new ScanHost(context.resources().pressure()),
+                ingress.admission(),
+                new ScanHost(ingress.resources().pressure()),
                 replies,
                 limits.heapBytes() / SCAN_HEAP_DIVISOR);
-        this.admission = new AdmissionQueue(context.admission(), this::checkUpdate, scans, replies);
-        this.embeddings = new EmbedHandler(context.embeddings(), replies);
+        this.admission = new AdmissionQueue(ingress.admission(), this::checkUpdate, scans, replies);
+        this.embeddings = new EmbedHandler(ingress.embeddings(), replies);
         this.inlineHandlers = InlineHandlers.create(
                 (_, group) -> offerRead(group, ReadConsistency.LOCAL, 0),
                 new PinHandler(this::offerProposal, groups, replies::principal, () -> requestNs),
-                new RecordBackupHandler(this::offerProposal, context.resources().wallClock()),
+                new RecordBackupHandler(this::offerProposal, ingress.resources().wallClock()),
                 embeddings,
                 adminHandlers,
                 groups.router(),
@@ -143,7 +136,6 @@ final class RequestDispatcher {
 
     /** Handles a frame that has passed structural validation. */
     @HotPath
-    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void onFrame(DirectBuffer message, int offset, int length, long nowNs) {
         header.wrap(message, offset);
         int bodyOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH;
@@ -154,7 +146,7 @@ final class RequestDispatcher {
         }
         long sessionId = message.getLong(bodyOffset + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         if (!sessions.onActivity(sessionId, nowNs)) {
-            unknownSessions++;
+            counters.incrementRelease(IngressCounter.UNKNOWN_SESSION_FRAMES);
             return;
         }
         switch (templateId) {
@@ -222,11 +214,6 @@ final class RequestDispatcher {
         return admission.poll() + embeddings.poll();
     }
 
-    /** Returns the routing outcome counters for sharded requests. */
-    RoutingMetrics routingMetrics() {
-        return routingMetrics;
-    }
-
     /**
      * Rejects an invalid frame if it is long enough to identify the session and request.
      *
@@ -235,13 +222,6 @@ final class RequestDispatcher {
     void onInvalidFrame(DirectBuffer message, int offset, int length, int maxLength, ErrorCode code, long nowNs) {
         int bodyOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         if (length < MessageHeaderDecoder.ENCODED_LENGTH + 2 * Long.BYTES) {
-            return;
-        }
-        if (FrameValidator.isFromOlderRelease(message, offset, length)
-                && header.wrap(message, offset).templateId() == SessionConnectDecoder.TEMPLATE_ID) {
-            // In every release, a SessionConnect starts with these two fields.
-            connect.wrapAndApplyHeader(message, offset, header);
-            sessions.onOlderClient(connect.clientId(), connect.correlationId(), nowNs);
             return;
         }
         long sessionId = message.getLong(bodyOffset + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
@@ -297,6 +277,7 @@ final class RequestDispatcher {
     @HotPath
     private boolean submit(long sessionId, long correlationId) {
         int templateId = request.operation().templateId();
+        // Precedes the access rules, so that a caller without the role learns nothing about the groups.
         if (!sessions.allows(sessionId, templateId)) {
             replies.rejected(sessionId, correlationId, ErrorCode.FORBIDDEN, -1, ErrorMessages.forbidden(templateId));
             return false;
@@ -317,12 +298,24 @@ final class RequestDispatcher {
             code = dispatch(group);
         }
         if (request.operation().routing().isSharded()) {
-            routingMetrics.record(code);
+            countLookup(code);
         }
         if (code != ErrorCode.OK) {
             replies.rejected(request, code, group == null ? -1 : group.status().leaderNodeId());
         }
         return code == ErrorCode.OK;
+    }
+
+    /** Counts the result of routing a sharded request, and ignores errors that are unrelated to routing. */
+    @HotPath
+    private void countLookup(ErrorCode code) {
+        switch (code) {
+            case OK -> counters.incrementRelease(IngressCounter.LOOKUPS_LOCAL);
+            case NOT_LEADER -> counters.incrementRelease(IngressCounter.LOOKUPS_NOT_LEADER);
+            case NOT_OWNER -> counters.incrementRelease(IngressCounter.LOOKUPS_NOT_OWNER);
+            case MIGRATING -> counters.incrementRelease(IngressCounter.LOOKUPS_MIGRATING);
+            default -> {}
+        }
     }
 
     private ErrorCode rejectMissingReplica(int groupId) {
@@ -357,7 +350,7 @@ final class RequestDispatcher {
             case READ -> submitRead(group);
             case INLINE -> {
                 if (accessesData) {
-                    reads.setRelease(reads.getPlain() + 1);
+                    counters.incrementRelease(IngressCounter.READS);
                 }
                 ErrorCode result = inlineHandlers.get(operation).execute(request, group);
                 yield result == ErrorCode.BACK_PRESSURE && operation.routing() == Operation.Routing.METADATA
@@ -406,11 +399,11 @@ final class RequestDispatcher {
 
     @HotPath
     private ErrorCode checkAccess(HostedGroup group) {
-        ErrorCode code = CollectionAuthorizer.authorize(replies.principal(request.sessionId()), request, group);
+        ErrorCode code = access.authorize(replies.principal(request.sessionId()), request, group);
         if (code == ErrorCode.STALE_CATALOG) {
             sessions.audit(request.sessionId()).onConcealedDenial(request);
         }
-        return code == ErrorCode.OK ? features.check(request.operation().minFeatureVersion(), request, group) : code;
+        return code;
     }
 
     private final class ScanHost implements ScanQueue.Host {
@@ -469,7 +462,7 @@ final class RequestDispatcher {
                 return ErrorCode.MALFORMED_MESSAGE;
             }
         }
-        reads.setRelease(reads.getPlain() + 1);
+        counters.incrementRelease(IngressCounter.READS);
         return offerRead(group, consistency, request.minPosition());
     }
 
@@ -486,19 +479,5 @@ final class RequestDispatcher {
                         request.offset(),
                         request.length());
         return accepted ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
-    }
-
-    /**
-     * Returns the number of reads of points, collections and changes. Excludes status and route queries, which all
-     * clients send periodically.
-     */
-    @HotPath
-    long reads() {
-        return reads.getAcquire();
-    }
-
-    /** Returns the number of frames dropped because their session is unknown. The sender times out and reconnects. */
-    long unknownSessions() {
-        return unknownSessions;
     }
 }

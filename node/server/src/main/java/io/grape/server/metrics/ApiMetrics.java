@@ -3,13 +3,13 @@ package io.grape.server.metrics;
 import io.grape.platform.HotPath;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CollectionDescriptor;
+import io.prometheus.metrics.model.registry.MetricType;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -93,20 +93,20 @@ public final class ApiMetrics {
 
     void register(MetricRegistrar registrar) {
         registrar.family(
-                new MetricRegistrar.MetricDescriptor(
-                        "grape_api_requests_total", "counter", LABELS, "Finished requests of applications."),
-                help -> new CounterSnapshot(
-                        new MetricMetadata("grape_api_requests", help),
+                MetricType.COUNTER,
+                "grape_api_requests",
+                "Finished requests of applications.",
+                LABELS,
+                metadata -> new CounterSnapshot(
+                        metadata,
                         collect((labels, values) ->
                                 new CounterDataPointSnapshot((double) values.get(COUNT), labels, null, 0))));
         registrar.family(
-                new MetricRegistrar.MetricDescriptor(
-                        "grape_api_request_seconds",
-                        "histogram",
-                        LABELS,
-                        "Time from a request's arrival to its response."),
-                help -> new HistogramSnapshot(
-                        new MetricMetadata("grape_api_request_seconds", help), collect(ApiMetrics::histogram)));
+                MetricType.HISTOGRAM,
+                "grape_api_request_seconds",
+                "Time from a request's arrival to its response.",
+                LABELS,
+                metadata -> new HistogramSnapshot(metadata, collect(ApiMetrics::histogram)));
     }
 
     /** Removes the series of collections that were dropped or renamed, and converts the others. */

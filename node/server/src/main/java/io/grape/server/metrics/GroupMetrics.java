@@ -1,6 +1,6 @@
 package io.grape.server.metrics;
 
-import io.grape.store.query.VisiblePoints;
+import io.grape.store.apply.VisiblePoints;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;

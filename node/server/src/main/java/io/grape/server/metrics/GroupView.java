@@ -1,7 +1,8 @@
 package io.grape.server.metrics;
 
+import io.grape.durability.checkpoint.CheckpointCounter;
+import io.grape.platform.Counters;
 import io.grape.raft.pipeline.GroupStatus;
-import io.grape.store.checkpoint.CheckpointCounters;
 import io.grape.store.state.StateMachine;
 import java.util.function.LongSupplier;
 
@@ -19,7 +20,7 @@ public record GroupView(
         GroupStatus status,
         LongSupplier appliedIndex,
         StateMachine state,
-        CheckpointCounters checkpoints) {
+        Counters<CheckpointCounter> checkpoints) {
 
     /** Returns the leader's node id, or -1 if it is unknown. */
     public int leaderNodeId() {

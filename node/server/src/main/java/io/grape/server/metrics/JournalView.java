@@ -1,7 +1,8 @@
 package io.grape.server.metrics;
 
-import io.grape.raft.journal.JournalCounters;
-import io.grape.raft.pipeline.PipelineCounters;
+import io.grape.platform.Counters;
+import io.grape.raft.journal.JournalCounter;
+import io.grape.raft.pipeline.PipelineCounter;
 
 /**
  * A view of a pipeline and its journal for metrics. Readable from any thread.
@@ -12,4 +13,7 @@ import io.grape.raft.pipeline.PipelineCounters;
  * @param syncLatency journal sync latencies
  */
 public record JournalView(
-        int pipelineId, JournalCounters journal, PipelineCounters pipeline, LatencyRecorder syncLatency) {}
+        int pipelineId,
+        Counters<JournalCounter> journal,
+        Counters<PipelineCounter> pipeline,
+        LatencyRecorder syncLatency) {}

@@ -1,14 +1,10 @@
 package io.grape.server.metrics;
 
-import io.prometheus.metrics.model.registry.Collector;
-import io.prometheus.metrics.model.registry.MetricType;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricFamilyDescriptor;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
-import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +17,7 @@ import org.HdrHistogram.HistogramIterationValue;
  *
  * <p>Bucket bounds are accurate to the recorders' two significant digits. Thread-safe.
  */
-final class LatencyCollector implements Collector {
+final class LatencyCollector {
     private static final double NS_PER_S = 1e9;
     private static final double[] BOUNDS_S = {
         0.000_05,
@@ -44,7 +40,6 @@ final class LatencyCollector implements Collector {
         Double.POSITIVE_INFINITY
     };
 
-    private final MetricMetadata metadata;
     private final Supplier<List<LabelledRecorder>> recorders;
     private final Histogram scratch = LatencyRecorder.newHistogram();
 
@@ -56,18 +51,11 @@ final class LatencyCollector implements Collector {
      */
     record LabelledRecorder(Labels labels, LatencyRecorder recorder) {}
 
-    LatencyCollector(String name, String help, Supplier<List<LabelledRecorder>> recorders) {
-        this.metadata = new MetricMetadata(name, help);
+    LatencyCollector(Supplier<List<LabelledRecorder>> recorders) {
         this.recorders = recorders;
     }
 
-    @Override
-    public MetricFamilyDescriptor getMetricFamilyDescriptor() {
-        return MetricFamilyDescriptor.of(MetricType.HISTOGRAM, metadata);
-    }
-
-    @Override
-    public synchronized MetricSnapshot collect() {
+    synchronized HistogramSnapshot collect(MetricMetadata metadata) {
         Map<Labels, long[]> histograms = new LinkedHashMap<>();
         Map<Labels, Long> sums = new LinkedHashMap<>();
         for (LabelledRecorder labelled : recorders.get()) {

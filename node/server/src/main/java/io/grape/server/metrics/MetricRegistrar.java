@@ -1,12 +1,17 @@
 package io.grape.server.metrics;
 
+import io.grape.platform.CounterDescriptor;
+import io.grape.platform.Counters;
 import io.grape.server.metrics.LatencyCollector.LabelledRecorder;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Info;
+import io.prometheus.metrics.model.registry.Collector;
+import io.prometheus.metrics.model.registry.MetricType;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricFamilyDescriptor;
+import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
@@ -20,17 +25,6 @@ import java.util.function.Supplier;
  */
 public final class MetricRegistrar {
     private final PrometheusRegistry registry;
-    private final List<MetricDescriptor> descriptors = new ArrayList<>();
-
-    /**
-     * Describes a metric for the generated reference documentation.
-     *
-     * @param name exported metric name
-     * @param type counter, gauge, histogram or info
-     * @param labels label names
-     * @param help help text
-     */
-    public record MetricDescriptor(String name, String type, List<String> labels, String help) {}
 
     /** Receives labelled values during a scrape. */
     @FunctionalInterface
@@ -43,13 +37,7 @@ public final class MetricRegistrar {
         this.registry = registry;
     }
 
-    /** Returns the metrics in registration order. */
-    List<MetricDescriptor> descriptors() {
-        return List.copyOf(descriptors);
-    }
-
     void counter(String name, String help, LongSupplier value) {
-        descriptors.add(new MetricDescriptor(name, "counter", List.of(), help));
         CounterWithCallback.builder()
                 .name(name)
                 .help(help)
@@ -57,8 +45,17 @@ public final class MetricRegistrar {
                 .register(registry);
     }
 
+    /** Registers each counter that has a label. Their values must only grow. */
+    <C extends Enum<C> & CounterDescriptor> void counters(C[] declared, Counters<C> values) {
+        for (C counter : declared) {
+            CounterDescriptor.Label label = counter.label();
+            if (label != null) {
+                counter(label.name(), label.help(), () -> values.get(counter));
+            }
+        }
+    }
+
     void labelledCounter(String name, String help, String label, Consumer<Sink> values) {
-        descriptors.add(new MetricDescriptor(name, "counter", List.of(label), help));
         CounterWithCallback.builder()
                 .name(name)
                 .help(help)
@@ -68,7 +65,6 @@ public final class MetricRegistrar {
     }
 
     void gauge(String name, String help, DoubleSupplier value) {
-        descriptors.add(new MetricDescriptor(name, "gauge", List.of(), help));
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
@@ -82,7 +78,6 @@ public final class MetricRegistrar {
     }
 
     void labelledGauge(String name, String help, String label, Consumer<Sink> values) {
-        descriptors.add(new MetricDescriptor(name, "gauge", List.of(label), help));
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
@@ -92,18 +87,31 @@ public final class MetricRegistrar {
     }
 
     void latencyHistogram(String name, String help, List<String> labels, Supplier<List<LabelledRecorder>> recorders) {
-        descriptors.add(new MetricDescriptor(name, "histogram", labels, help));
-        registry.register(new LatencyCollector(name, help, recorders));
+        family(MetricType.HISTOGRAM, name, help, labels, new LatencyCollector(recorders)::collect);
     }
 
-    /** Registers a metric whose snapshot is created from its help text at each scrape. */
-    void family(MetricDescriptor descriptor, Function<String, MetricSnapshot> snapshot) {
-        descriptors.add(descriptor);
-        registry.register(() -> snapshot.apply(descriptor.help()));
+    /** Registers a metric whose snapshot is created at each scrape. */
+    void family(
+            MetricType type,
+            String name,
+            String help,
+            List<String> labels,
+            Function<MetricMetadata, MetricSnapshot> snapshot) {
+        var metadata = new MetricMetadata(name, help);
+        registry.register(new Collector() {
+            @Override
+            public MetricFamilyDescriptor getMetricFamilyDescriptor() {
+                return MetricFamilyDescriptor.of(type, metadata, labels);
+            }
+
+            @Override
+            public MetricSnapshot collect() {
+                return snapshot.apply(metadata);
+            }
+        });
     }
 
     void info(String name, String help, List<String> labels, String... values) {
-        descriptors.add(new MetricDescriptor(name, "info", labels, help));
         Info.builder()
                 .name(name)
                 .help(help)

@@ -1,10 +1,10 @@
 package io.grape.server.metrics;
 
 import io.grape.codecs.RequestView;
+import io.grape.engine.trace.CommitTrace;
+import io.grape.engine.trace.CommitTrace.Stage;
+import io.grape.engine.trace.RequestTracer;
 import io.grape.platform.HotPath;
-import io.grape.query.trace.CommitTrace;
-import io.grape.query.trace.CommitTrace.Stage;
-import io.grape.query.trace.RequestTracer;
 import io.grape.raft.pipeline.ProposalListener;
 import io.grape.raft.pipeline.ReadySlots;
 import io.grape.server.metrics.LatencyCollector.LabelledRecorder;

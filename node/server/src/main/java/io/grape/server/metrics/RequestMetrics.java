@@ -4,6 +4,7 @@ import io.grape.codecs.BackPressure;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.Counters;
 import io.grape.platform.HotPath;
 import io.grape.server.metrics.LatencyCollector.LabelledRecorder;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -28,36 +29,30 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class RequestMetrics {
     private static final int START_TIME_SLOTS = 4096;
-    private static final int UNTIMED_SLOTS = 16;
 
-    private final RequestStartTimes startTimes;
+    private final RequestStartTimes startTimes = new RequestStartTimes(START_TIME_SLOTS);
     private final ApiMetrics api = new ApiMetrics();
+    private final Counters<IngressCounter> ingress = new Counters<>(IngressCounter.class);
     private final NanoClock clock;
     private final List<ReplyRecorder> recorders = new CopyOnWriteArrayList<>();
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong requestBytes = new AtomicLong();
     private final LongAdder localReads = new LongAdder();
-    private final LongAdder localReadBytes = new LongAdder();
     private final Queue<ReplyRecorder> spareRecorders = new ConcurrentLinkedQueue<>();
 
     /** @param clock thread-safe monotonic clock */
     public RequestMetrics(NanoClock clock) {
-        this(clock, START_TIME_SLOTS);
-    }
-
-    private RequestMetrics(NanoClock clock, int capacity) {
         this.clock = clock;
-        this.startTimes = new RequestStartTimes(capacity);
-    }
-
-    /** Returns a small instance that does not measure latency, for nodes that export no metrics. */
-    public static RequestMetrics untimed() {
-        return new RequestMetrics(() -> 0, UNTIMED_SLOTS);
     }
 
     /** Returns the metrics that all protocols share. */
     public ApiMetrics api() {
         return api;
+    }
+
+    /** Returns the counters of inbound traffic. */
+    public Counters<IngressCounter> ingress() {
+        return ingress;
     }
 
     /** Records the arrival of a request, with a collection id of 0 if it has none. Ingress thread only. */
@@ -74,11 +69,10 @@ public final class RequestMetrics {
     }
 
     /** Records a read that was answered on its caller's thread. It is native unless a gateway made it. Thread-safe. */
-    public void onLocalRead(RequestView request, boolean isNative, int replyBytes, long elapsedNs) {
+    public void onLocalRead(RequestView request, boolean isNative, long elapsedNs) {
         localReads.increment();
-        localReadBytes.add(request.length());
         ReplyRecorder recorder = Objects.requireNonNullElseGet(spareRecorders.poll(), this::newRecorder);
-        recorder.sent(replyBytes);
+        recorder.sent(0);
         recorder.record(request.operation(), request.collectionId(), ErrorCode.OK, isNative, elapsedNs);
         spareRecorders.add(recorder);
     }
@@ -109,12 +103,12 @@ public final class RequestMetrics {
                 "Reads that were answered on the thread that received them.",
                 localReads::sum);
         registrar.counter(
-                "grape_request_bytes_total",
-                "Bytes of those requests.",
-                () -> requestBytes.get() + localReadBytes.sum());
+                "grape_request_bytes_total", "Bytes of the requests received on sessions.", requestBytes::get);
         registrar.counter("grape_replies_total", "Replies sent to clients.", () -> sum(ReplyRecorder::replies));
         registrar.counter(
-                "grape_reply_bytes_total", "Reply bytes sent to clients.", () -> sum(ReplyRecorder::replyBytes));
+                "grape_reply_bytes_total",
+                "Bytes of the replies sent on sessions.",
+                () -> sum(ReplyRecorder::replyBytes));
         registrar.counter(
                 "grape_replies_dropped_total",
                 "Replies dropped because the client was too slow or had disconnected.",

@@ -1,7 +1,7 @@
 package io.grape.server.security;
 
-import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
+import io.grape.common.security.Principal;
 import io.grape.model.ModelException;
 import io.grape.model.schema.Names;
 import java.nio.ByteBuffer;

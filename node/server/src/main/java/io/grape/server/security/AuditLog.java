@@ -1,7 +1,7 @@
 package io.grape.server.security;
 
-import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import io.grape.model.json.Trees;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,7 +1,7 @@
 package io.grape.server.security;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Principal;
+import io.grape.common.security.Principal;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

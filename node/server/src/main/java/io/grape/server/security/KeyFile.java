@@ -1,10 +1,10 @@
 package io.grape.server.security;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Principal;
-import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.PrivateFiles;
+import io.grape.common.security.Principal;
 import io.grape.platform.file.DurableFile;
 import io.grape.platform.file.IoErrors;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 
 /**
  * Reads and writes the API key file, a YAML list of {name, role, collections, salt, hash} entries with owner-only permissions. Anyone
- * who can write the file can grant access. So can anyone who reads it, if it has a {@code jwt-secret}, which release 0.4.0 ignores.
+ * who can write the file can grant access. So can anyone who reads it, if it has a {@code jwt-secret}.
  */
 public final class KeyFile {
     private static final List<String> FIELDS = List.of("name", "role", "collections", "salt", "hash");
@@ -128,12 +128,7 @@ public final class KeyFile {
         return new GrapeException(ErrorCode.INVALID_CONFIGURATION, file + ": " + reason);
     }
 
-    /** Writes a key file that enables no tokens. */
-    public static void write(Path file, List<ApiKey> keys) throws IOException {
-        write(file, keys, null);
-    }
-
-    /** Atomically and durably creates or replaces a key file, which keeps its owner. */
+    /** Atomically and durably creates or replaces a key file, which keeps its owner. Without a secret, it enables no tokens. */
     public static void write(Path file, List<ApiKey> keys, @Nullable SigningSecret secret) throws IOException {
         List<Map<String, Object>> entries = new ArrayList<>();
         for (ApiKey key : keys) {

@@ -1,11 +1,11 @@
 package io.grape.server.security;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
-import io.grape.codecs.Token;
-import io.grape.codecs.Token.Grant;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
+import io.grape.common.security.Token;
+import io.grape.common.security.Token.Grant;
 import io.grape.model.json.Trees;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.grape.server.session;
 
-import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.SessionCredentialsDecoder;
+import io.grape.common.security.Principal;
 import io.grape.platform.HotPath;
 import io.grape.server.security.Authenticator;
 import java.nio.ByteBuffer;
@@ -85,7 +85,7 @@ final class Callers {
     Session find(long callerId) {
         @Nullable Session[] callers = byNumber;
         Session caller = callers[numberOf(callerId) & (callers.length - 1)];
-        return caller != null && caller.id() == callerId ? caller : null;
+        return caller != null && caller.id == callerId ? caller : null;
     }
 
     /** Keeps the key for the request that follows. */
@@ -133,7 +133,7 @@ final class Callers {
         do {
             lastNumber = lastNumber % MAX_NUMBER + 1;
         } while (byNumber[lastNumber & (byNumber.length - 1)] != null);
-        Session caller = shared.newCaller(shared.id() + lastNumber, principal);
+        Session caller = shared.newCaller(shared.id + lastNumber, principal);
         byNumber[lastNumber & (byNumber.length - 1)] = caller;
         byHash.put(ByteBuffer.wrap(hashBytes.clone()), new Entry(caller, BASE_WEIGHT + length));
         return caller;
@@ -142,7 +142,7 @@ final class Callers {
     private void grow() {
         @Nullable Session[] larger = new Session[2 * byNumber.length];
         for (Entry entry : byHash.values()) {
-            larger[numberOf(entry.caller().id()) & (larger.length - 1)] = entry.caller();
+            larger[numberOf(entry.caller().id) & (larger.length - 1)] = entry.caller();
         }
         byNumber = larger;
     }
@@ -162,7 +162,7 @@ final class Callers {
     }
 
     private void forget(Entry entry) {
-        byNumber[numberOf(entry.caller().id()) & (byNumber.length - 1)] = null;
+        byNumber[numberOf(entry.caller().id) & (byNumber.length - 1)] = null;
         weight -= entry.weight();
     }
 

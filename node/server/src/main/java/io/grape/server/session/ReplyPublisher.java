@@ -4,7 +4,6 @@ import io.grape.codecs.BackPressure;
 import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
-import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -14,6 +13,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.PinReplyEncoder;
 import io.grape.codecs.sbe.UpdateReplyEncoder;
 import io.grape.codecs.sbe.WriteReplyEncoder;
+import io.grape.common.security.Principal;
 import io.grape.platform.HotPath;
 import io.grape.server.metrics.ReplyRecorder;
 import io.grape.store.capacity.DiskSpaceMonitor;
@@ -54,11 +54,6 @@ public final class ReplyPublisher implements ResponseSender {
     private final ErrorReplyEncoder errorReply = new ErrorReplyEncoder();
     private final ReplyRecorder recorder;
     private @Nullable DiskSpaceMonitor disk;
-
-    /** Creates a publisher without a shard table epoch, for threads that never send {@code NOT_OWNER}. */
-    public ReplyPublisher(SessionRegistry sessions, int groupId) {
-        this(sessions, groupId, () -> 0);
-    }
 
     /**
      * @param sessions the open sessions
@@ -230,7 +225,7 @@ public final class ReplyPublisher implements ResponseSender {
         if (code == ErrorCode.BACK_PRESSURE) {
             recorder.backPressured(BackPressure.of(details.reason()));
         }
-        session.audit().onReply(correlationId, code, text);
+        session.audit.onReply(correlationId, code, text);
         // A report of corruption can describe other collections and the host.
         boolean hidesText = (code == ErrorCode.QUARANTINED || code == ErrorCode.DATA_CORRUPT)
                 && principal(sessionId).isScoped();
@@ -287,14 +282,14 @@ public final class ReplyPublisher implements ResponseSender {
         }
         long correlationId = message.getLong(CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         recorder.succeeded(sessionId, correlationId, session.isNative());
-        session.audit().onReply(correlationId, ErrorCode.OK, "");
+        session.audit.onReply(correlationId, ErrorCode.OK, "");
         return offer(session, message, length);
     }
 
     @HotPath
     private SendOutcome offer(Session session, MutableDirectBuffer message, int length) {
-        message.putLong(SESSION_ID_OFFSET, session.wireId(), ByteOrder.LITTLE_ENDIAN);
-        SendOutcome outcome = session.egress().offer(message, 0, length);
+        message.putLong(SESSION_ID_OFFSET, session.wireId, ByteOrder.LITTLE_ENDIAN);
+        SendOutcome outcome = session.egress.offer(message, 0, length);
         if (outcome == SendOutcome.SENT) {
             recorder.sent(length);
         } else {

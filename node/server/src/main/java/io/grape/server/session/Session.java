@@ -1,11 +1,11 @@
 package io.grape.server.session;
 
 import io.grape.codecs.GatewayClientId;
-import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.RouteQueryDecoder;
 import io.grape.codecs.sbe.StatusDecoder;
+import io.grape.common.security.Principal;
 import io.grape.platform.HotPath;
 import io.grape.server.security.AuditLog;
 import io.grape.server.security.Authenticator;
@@ -21,19 +21,28 @@ import org.jspecify.annotations.Nullable;
 final class Session {
     private static final Principal NO_RIGHTS = new Principal("(shared)", Role.READ, List.of());
 
-    private final long id;
-    private final long clientId;
-    private final long connectCorrelationId;
-    private final ClientEgress egress;
-    private final @Nullable Principal openedBy;
-    private final SessionAudit audit;
+    final long id;
+    final long clientId;
+    final long connectCorrelationId;
+    final ClientEgress egress;
+    /** The holder of the key that opened the session, or null if the key was invalid. */
+    final @Nullable Principal openedBy;
+
+    final SessionAudit audit;
     private final AuditLog auditLog;
-    private long wireId;
-    private @Nullable Callers callers;
-    private boolean unorderedWrites;
-    private boolean established;
-    private long deadlineNs;
-    private ErrorCode rejection = ErrorCode.OK;
+    /** The id that the client knows. For a caller, it is that of the shared session. */
+    long wireId;
+    /** Null unless the session is shared. */
+    @Nullable
+    Callers callers;
+
+    boolean unorderedWrites;
+    /** Whether the {@code OPEN} event has been sent to the client. */
+    boolean isEstablished;
+
+    long deadlineNs;
+    /** Why the connection attempt was rejected, or {@code OK}. */
+    ErrorCode rejection = ErrorCode.OK;
 
     /** @param principal the authenticated client, or null if the session exists only to deliver a rejection */
     Session(
@@ -55,28 +64,10 @@ final class Session {
         this.deadlineNs = deadlineNs;
     }
 
-    long id() {
-        return id;
-    }
-
-    /** Returns the id that the client knows. For a caller, it is that of the shared session. */
-    @HotPath
-    long wireId() {
-        return wireId;
-    }
-
     /** Returns whether the client is an application, and not a gateway. */
     @HotPath
     boolean isNative() {
         return !GatewayClientId.matches(clientId, unorderedWrites);
-    }
-
-    boolean unorderedWrites() {
-        return unorderedWrites;
-    }
-
-    void unorderedWrites(boolean value) {
-        unorderedWrites = value;
     }
 
     /** Gives up the rights of the key that opened the session, so that each request needs its own. */
@@ -84,50 +75,11 @@ final class Session {
         callers = new Callers(this, authenticator);
     }
 
-    /** Returns the callers, or null if the session is not shared. */
-    @HotPath
-    @Nullable
-    Callers callers() {
-        return callers;
-    }
-
     Session newCaller(long callerId, Principal principal) {
         Session caller = new Session(callerId, clientId, connectCorrelationId, egress, principal, auditLog, 0);
         caller.wireId = id;
         caller.unorderedWrites = unorderedWrites;
         return caller;
-    }
-
-    /** Returns why the connection attempt was rejected, or {@code OK}. */
-    ErrorCode rejection() {
-        return rejection;
-    }
-
-    void rejection(ErrorCode code) {
-        rejection = code;
-    }
-
-    long clientId() {
-        return clientId;
-    }
-
-    long connectCorrelationId() {
-        return connectCorrelationId;
-    }
-
-    @HotPath
-    SessionAudit audit() {
-        return audit;
-    }
-
-    ClientEgress egress() {
-        return egress;
-    }
-
-    /** Returns the holder of the key that opened the session, or null if the key was invalid. */
-    @Nullable
-    Principal openedBy() {
-        return openedBy;
     }
 
     /** Returns whether the session has the rights of a token, and must close when that expires. */
@@ -149,19 +101,6 @@ final class Session {
             return templateId == RouteQueryDecoder.TEMPLATE_ID || templateId == StatusDecoder.TEMPLATE_ID;
         }
         return openedBy != null && openedBy.allows(templateId);
-    }
-
-    /** Returns whether the {@code OPEN} event has been sent to the client. */
-    boolean isEstablished() {
-        return established;
-    }
-
-    void markEstablished() {
-        established = true;
-    }
-
-    void deadlineNs(long newDeadlineNs) {
-        deadlineNs = newDeadlineNs;
     }
 
     boolean isExpired(long nowNs) {

@@ -1,9 +1,9 @@
 package io.grape.server.session;
 
 import io.grape.codecs.Operation;
-import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import io.grape.platform.HotPath;
 import io.grape.server.security.AdminAction;
 import io.grape.server.security.AuditLog;

@@ -3,7 +3,6 @@ package io.grape.server.session;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
-import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -12,9 +11,11 @@ import io.grape.codecs.sbe.SessionConnectDecoder;
 import io.grape.codecs.sbe.SessionCredentialsDecoder;
 import io.grape.codecs.sbe.SessionEventEncoder;
 import io.grape.codecs.sbe.SessionStatus;
+import io.grape.common.security.Principal;
 import io.grape.platform.HotPath;
 import io.grape.platform.RateLimiter;
 import io.grape.raft.pipeline.GroupStatus;
+import io.grape.server.metrics.IngressCounter;
 import io.grape.server.metrics.RequestMetrics;
 import io.grape.server.security.Authenticator;
 import io.grape.store.config.NodeLimits;
@@ -47,6 +48,9 @@ public final class SessionManager implements AutoCloseable {
     /** The result of {@link #authenticateRequest} if the key is missing or invalid. */
     public static final long UNAUTHENTICATED = -1;
 
+    /** Further failed authentications get no response, so that an attacker cannot make the node open unlimited streams. */
+    static final int FAILURES_PER_SECOND = 10;
+
     private static final long CONNECT_TIMEOUT_NS = 5_000_000_000L;
     private static final long SECOND_NS = 1_000_000_000L;
 
@@ -74,14 +78,12 @@ public final class SessionManager implements AutoCloseable {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final SessionEventEncoder event = new SessionEventEncoder();
     private final SessionPolicy policy;
-    private final RateLimiter rejections;
+    private final RateLimiter rejections = new RateLimiter(FAILURES_PER_SECOND, SECOND_NS);
     private final Int2IntHashMap notifiedLeaders = new Int2IntHashMap(Integer.MIN_VALUE);
     private List<MemberConfig> notifiedMembers;
     private long clusterId;
     private long lastLeaderPollNs;
     private long keysGeneration;
-    private volatile long failedAuthentications;
-    private volatile long rejectedConnects;
 
     /**
      * @param transport opens response streams
@@ -108,7 +110,6 @@ public final class SessionManager implements AutoCloseable {
         this.limits = limits;
         this.nodeId = nodeId;
         this.policy = policy;
-        this.rejections = new RateLimiter(policy.failuresPerSecond(), SECOND_NS);
         this.keysGeneration = policy.authenticator().generation();
     }
 
@@ -144,7 +145,7 @@ public final class SessionManager implements AutoCloseable {
             return;
         }
         long held = sessions.stream()
-                .map(Session::openedBy)
+                .map(open -> open.openedBy)
                 .filter(other -> other != null && other.shareHolder().equals(principal.shareHolder()))
                 .count();
         if (principal.exceedsShare(held + 1, limits.maxSessions() - sessions.size() - 1L)
@@ -154,7 +155,7 @@ public final class SessionManager implements AutoCloseable {
         }
         boolean isShared = connect.isShared() == BooleanType.TRUE;
         Session session = newSession(clientId, correlationId, principal, isShared, nowNs);
-        session.unorderedWrites(connect.unorderedWrites() == BooleanType.TRUE);
+        session.unorderedWrites = connect.unorderedWrites() == BooleanType.TRUE;
         if (isShared) {
             session.share(policy.authenticator());
         }
@@ -164,25 +165,18 @@ public final class SessionManager implements AutoCloseable {
     /** Returns whether a session is open and lets its writes overtake each other. */
     public boolean hasUnorderedWrites(long sessionId) {
         Session session = registry.find(sessionId);
-        return session != null && session.unorderedWrites();
-    }
-
-    /** Rejects the connection attempt of a client whose schema version is too old. */
-    public void onOlderClient(long clientId, long correlationId, long nowNs) {
-        if (!onRetransmission(clientId, correlationId, nowNs) && sessions.size() < limits.maxSessions()) {
-            reject(clientId, correlationId, ErrorCode.UNSUPPORTED_VERSION, nowNs);
-        }
+        return session != null && session.unorderedWrites;
     }
 
     /** Handles a connection attempt that already has a session. Returns false if the attempt is new. */
     private boolean onRetransmission(long clientId, long correlationId, long nowNs) {
         for (Session session : sessions) {
-            if (session.clientId() == clientId
-                    && session.connectCorrelationId() == correlationId
-                    && session.egress().isRequestSource()) {
+            if (session.clientId == clientId
+                    && session.connectCorrelationId == correlationId
+                    && session.egress.isRequestSource()) {
                 // Retransmissions must not extend the deadline of a session that never connected.
-                if (session.isEstablished()) {
-                    session.deadlineNs(nowNs + IDLE_TIMEOUT_NS);
+                if (session.isEstablished) {
+                    session.deadlineNs = nowNs + IDLE_TIMEOUT_NS;
                 }
                 return true;
             }
@@ -192,7 +186,7 @@ public final class SessionManager implements AutoCloseable {
 
     private @Nullable Session oldestSessionOf(long clientId) {
         for (Session session : sessions) {
-            if (session.clientId() == clientId && session.principal() != null) {
+            if (session.clientId == clientId && session.principal() != null) {
                 return session;
             }
         }
@@ -205,9 +199,7 @@ public final class SessionManager implements AutoCloseable {
     private boolean evictOldestSession(long clientId, @Nullable Principal principal) {
         Session oldest = oldestSessionOf(clientId);
         // A shared session may be reopened with any valid key.
-        if (oldest == null
-                || principal == null
-                || (oldest.callers() == null && !principal.equals(oldest.principal()))) {
+        if (oldest == null || principal == null || (oldest.callers == null && !principal.equals(oldest.principal()))) {
             return false;
         }
         release(oldest);
@@ -216,9 +208,8 @@ public final class SessionManager implements AutoCloseable {
     }
 
     /** No response can be sent without a session. The client times out and tries another node. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void rejectAtSessionLimit(long clientId) {
-        rejectedConnects++;
+        requestMetrics().ingress().incrementRelease(IngressCounter.REJECTED_SESSIONS);
         LOG.warn("Session rejected: client={} reason=SESSION_LIMIT open={}", clientId, sessions.size());
     }
 
@@ -251,8 +242,7 @@ public final class SessionManager implements AutoCloseable {
     /** Keeps the key of an open session's next request. Closes a session that is not shared, which would ignore it. */
     @HotPath
     public void onCredentials(SessionCredentialsDecoder message) {
-        Callers callers =
-                Objects.requireNonNull(registry.find(message.sessionId())).callers();
+        Callers callers = Objects.requireNonNull(registry.find(message.sessionId())).callers;
         if (callers == null) {
             onClose(message.sessionId());
         } else {
@@ -267,14 +257,14 @@ public final class SessionManager implements AutoCloseable {
     @HotPath
     public long authenticateRequest(long sessionId, long correlationId, int templateId) {
         Session session = Objects.requireNonNull(registry.find(sessionId));
-        Callers callers = session.callers();
+        Callers callers = session.callers;
         if (callers == null) {
             return sessionId;
         }
         if (callers.hasCredentials(correlationId)) {
             Session caller = callers.authenticate();
             if (caller != null) {
-                return caller.id();
+                return caller.id;
             }
         } else if (session.allows(templateId)) {
             return sessionId;
@@ -283,9 +273,8 @@ public final class SessionManager implements AutoCloseable {
         return UNAUTHENTICATED;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void auditAuthFailure(String action, String target) {
-        failedAuthentications++;
+        requestMetrics().ingress().increment(IngressCounter.AUTHENTICATION_FAILURES);
         registry.auditLog().record(Principal.UNKNOWN, action, target, ErrorCode.AUTHENTICATION_FAILED);
     }
 
@@ -293,7 +282,7 @@ public final class SessionManager implements AutoCloseable {
     private void reject(long clientId, long correlationId, ErrorCode code, long nowNs) {
         if (rejections.tryAcquire(1, nowNs)) {
             Session session = newSession(clientId, correlationId, null, false, nowNs);
-            session.rejection(code);
+            session.rejection = code;
             sessions.add(session);
         }
     }
@@ -313,12 +302,10 @@ public final class SessionManager implements AutoCloseable {
     public boolean onActivity(long sessionId, long nowNs) {
         Session session = registry.find(sessionId);
         // The id of a caller is no substitute for its key.
-        if (session == null
-                || session.wireId() != sessionId
-                || !session.egress().isRequestSource()) {
+        if (session == null || session.wireId != sessionId || !session.egress.isRequestSource()) {
             return false;
         }
-        session.deadlineNs(nowNs + IDLE_TIMEOUT_NS);
+        session.deadlineNs = nowNs + IDLE_TIMEOUT_NS;
         return true;
     }
 
@@ -348,15 +335,15 @@ public final class SessionManager implements AutoCloseable {
         keysGeneration = generation;
         for (int i = sessions.size() - 1; i >= 0; i--) {
             Session session = sessions.get(i);
-            work += session.egress().doSendWork();
+            work += session.egress.doSendWork();
             boolean shouldClose = session.isExpired(nowNs)
-                    || (session.isEstablished() && !session.egress().isConnected())
+                    || (session.isEstablished && !session.egress.isConnected())
                     || ((keysChanged || session.endsWithToken()) && isRevoked(session));
             if (shouldClose) {
                 close(session);
                 sessions.remove(i);
                 work++;
-            } else if (!session.isEstablished() && session.egress().isConnected()) {
+            } else if (!session.isEstablished && session.egress.isConnected()) {
                 completeHandshake(session, nowNs);
                 work++;
             }
@@ -386,7 +373,7 @@ public final class SessionManager implements AutoCloseable {
             if (leader != notifiedLeaders.getOrDefault(group.groupId(), NO_LEADER)) {
                 notifiedLeaders.put(group.groupId(), leader);
                 for (Session session : sessions) {
-                    if (session.isEstablished()) {
+                    if (session.isEstablished) {
                         sendEvent(session, group, SessionStatus.LEADER_CHANGED, -1);
                     }
                 }
@@ -395,11 +382,11 @@ public final class SessionManager implements AutoCloseable {
     }
 
     private boolean isRevoked(Session session) {
-        Callers callers = session.callers();
+        Callers callers = session.callers;
         if (callers != null && callers.retainValid()) {
             return false;
         }
-        Principal principal = session.openedBy();
+        Principal principal = session.openedBy;
         return principal != null && !policy.authenticator().isValid(principal);
     }
 
@@ -407,19 +394,19 @@ public final class SessionManager implements AutoCloseable {
         Principal principal = session.principal();
         if (principal == null) {
             // Expire the session once the rejection is sent; otherwise the connect timeout applies.
-            if (sendEvent(session, groups.metadata(), SessionStatus.REJECTED, session.connectCorrelationId())) {
-                session.deadlineNs(nowNs);
+            if (sendEvent(session, groups.metadata(), SessionStatus.REJECTED, session.connectCorrelationId)) {
+                session.deadlineNs = nowNs;
             }
-        } else if (sendEvent(session, groups.metadata(), SessionStatus.OPEN, session.connectCorrelationId())) {
-            session.markEstablished();
-            session.deadlineNs(nowNs + IDLE_TIMEOUT_NS);
+        } else if (sendEvent(session, groups.metadata(), SessionStatus.OPEN, session.connectCorrelationId)) {
+            session.isEstablished = true;
+            session.deadlineNs = nowNs + IDLE_TIMEOUT_NS;
             registry.add(session);
-            LOG.debug("Session opened: client={} key={}", session.clientId(), principal.name());
+            LOG.debug("Session opened: client={} key={}", session.clientId, principal.name());
         }
     }
 
     private void close(Session session) {
-        if (session.isEstablished() && session.egress().isConnected()) {
+        if (session.isEstablished && session.egress.isConnected()) {
             sendEvent(session, groups.metadata(), SessionStatus.CLOSED, -1);
         }
         release(session);
@@ -427,19 +414,19 @@ public final class SessionManager implements AutoCloseable {
 
     private void release(Session session) {
         registry.remove(session);
-        session.egress().close();
-        LOG.debug("Session closed: client={}", session.clientId());
+        session.egress.close();
+        LOG.debug("Session closed: client={}", session.clientId);
     }
 
     private boolean sendEvent(Session session, HostedGroup group, SessionStatus sessionStatus, long correlationId) {
         boolean isRejected = sessionStatus == SessionStatus.REJECTED;
-        ErrorCode code = session.rejection();
+        ErrorCode code = session.rejection;
         // Do not reveal the member list or Raft state to unauthenticated clients.
         List<MemberConfig> visibleMembers = isRejected ? List.of() : members.get();
         GroupStatus status = group.status();
         event.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(correlationId)
-                .sessionId(session.id())
+                .sessionId(session.id)
                 .status(sessionStatus)
                 .code(code)
                 .nodeId(nodeId)
@@ -456,7 +443,7 @@ public final class SessionManager implements AutoCloseable {
         }
         event.text(isRejected ? ErrorMessages.text(code) : "");
         int length = MessageHeaderEncoder.ENCODED_LENGTH + event.encodedLength();
-        return session.egress().offer(buffer, 0, length) == SendOutcome.SENT;
+        return session.egress.offer(buffer, 0, length) == SendOutcome.SENT;
     }
 
     /** Returns the audit state of a session, or throws if it has closed, so that no action goes unrecorded. Thread-safe. */
@@ -465,22 +452,12 @@ public final class SessionManager implements AutoCloseable {
         if (session == null) {
             throw new GrapeException(ErrorCode.SESSION_UNKNOWN, "the session closed before its request was accepted");
         }
-        return session.audit();
+        return session.audit;
     }
 
     /** Returns the request metrics. */
     public RequestMetrics requestMetrics() {
         return registry.requestMetrics();
-    }
-
-    /** Returns the number of connection attempts and requests with invalid credentials. Thread-safe. */
-    public long failedAuthentications() {
-        return failedAuthentications;
-    }
-
-    /** Returns the number of connection attempts for which no session could be opened. Thread-safe. */
-    public long rejectedConnects() {
-        return rejectedConnects;
     }
 
     @Override

@@ -12,11 +12,6 @@ public final class SessionRegistry {
     private final AuditLog auditLog;
     private volatile Long2ObjectHashMap<Session> sessions = new Long2ObjectHashMap<>();
 
-    /** Creates a registry that neither measures nor audits requests. */
-    public SessionRegistry() {
-        this(RequestMetrics.untimed(), AuditLog.disabled());
-    }
-
     /** Creates a registry whose sessions report to the given metrics and audit log. */
     public SessionRegistry(RequestMetrics requestMetrics, AuditLog auditLog) {
         this.auditLog = auditLog;
@@ -37,7 +32,7 @@ public final class SessionRegistry {
             return session;
         }
         Session shared = sessions.get(Callers.sessionIdOf(sessionId));
-        Callers callers = shared == null ? null : shared.callers();
+        Callers callers = shared == null ? null : shared.callers;
         return callers == null ? null : callers.find(sessionId);
     }
 
@@ -58,13 +53,13 @@ public final class SessionRegistry {
 
     void add(Session session) {
         Long2ObjectHashMap<Session> next = new Long2ObjectHashMap<>(sessions);
-        next.put(session.id(), session);
+        next.put(session.id, session);
         sessions = next;
     }
 
     void remove(Session session) {
         Long2ObjectHashMap<Session> next = new Long2ObjectHashMap<>(sessions);
-        next.remove(session.id());
+        next.remove(session.id);
         sessions = next;
     }
 }

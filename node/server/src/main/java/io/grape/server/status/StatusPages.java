@@ -8,7 +8,7 @@ import io.grape.shards.health.Health;
 import io.grape.shards.health.ShardView;
 import io.grape.shards.health.ShardView.Migration;
 import io.grape.shards.load.ShardLoad;
-import io.grape.store.query.VisiblePoints;
+import io.grape.store.apply.VisiblePoints;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
 import java.util.Locale;
@@ -78,10 +78,8 @@ public final class StatusPages {
      * @param query the query string, or an empty string
      */
     public Page get(String path, String query) {
-        if (path.equals("/metrics")) {
-            return new Page(OK, MetricsPage.CONTENT_TYPE, metrics.render());
-        }
         return switch (path) {
+            case "/metrics" -> new Page(OK, MetricsPage.CONTENT_TYPE, metrics.render());
             case "/livez" -> probe(health.livenessFailures());
             case "/readyz" -> probe(health.readinessFailures());
             case "/startupz" -> probe(isLoading || health.hasStarted() ? List.of() : List.of(STARTING));

@@ -5,15 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
-import io.grape.codecs.FaultException;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.RegisterNodeEncoder;
 import io.grape.codecs.sbe.SetLimitsEncoder;
-import io.grape.server.session.ReplyPublisher;
-import io.grape.server.session.SessionRegistry;
+import io.grape.common.FaultException;
+import io.grape.server.session.TestSessions;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.state.StateLimits;
@@ -34,7 +33,7 @@ class FeatureActivationTest {
     private static MetadataStateMachine newMetadata() {
         var metadata = new MetadataStateMachine(
                 new ClusterState(new ShardRouter(InitialShardTable.of(16, 1, List.of(0, 1)))),
-                new ReplyPublisher(new SessionRegistry(), 0),
+                TestSessions.replies(0),
                 new StateLimits(10, 10));
         metadata.setSupportedFeatureVersion(NEW);
         return metadata;

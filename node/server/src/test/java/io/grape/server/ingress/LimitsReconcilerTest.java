@@ -7,8 +7,7 @@ import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.Statuses;
-import io.grape.server.session.ReplyPublisher;
-import io.grape.server.session.SessionRegistry;
+import io.grape.server.session.TestSessions;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.state.StateLimits;
@@ -24,10 +23,10 @@ class LimitsReconcilerTest {
 
     private final GroupStatus status = new GroupStatus();
     private final DataStateMachine stateMachine =
-            TestMachines.data((_, _) -> new EmptyStore(), new ReplyPublisher(new SessionRegistry(), 1), 10, 10);
+            TestMachines.data((_, _) -> new EmptyStore(), TestSessions.replies(1), 10, 10);
     private final List<Runnable> commits = new ArrayList<>();
-    private final LimitsReconciler reconciler =
-            new LimitsReconciler(new HostedGroup(1, stateMachine, () -> 0, status), DESIRED_LIMITS, this::propose);
+    private final Reconciler reconciler =
+            Reconciler.ofLimits(new HostedGroup(1, stateMachine, () -> 0, status), DESIRED_LIMITS, this::propose);
     private boolean isFull;
 
     private boolean propose(int groupId, DirectBuffer command, int length) {
@@ -47,12 +46,12 @@ class LimitsReconcilerTest {
     void leaderRetriesUntilLimitsAreApplied() {
         Statuses.lead(status, true, 1);
         reconciler.doWork(0);
-        reconciler.doWork(LimitsReconciler.RETRY_INTERVAL_NS - 1);
+        reconciler.doWork(Reconciler.RETRY_INTERVAL_NS - 1);
         assertThat(commits).hasSize(1);
-        reconciler.doWork(LimitsReconciler.RETRY_INTERVAL_NS);
+        reconciler.doWork(Reconciler.RETRY_INTERVAL_NS);
 
         commits.getLast().run();
-        reconciler.doWork(9 * LimitsReconciler.RETRY_INTERVAL_NS);
+        reconciler.doWork(9 * Reconciler.RETRY_INTERVAL_NS);
 
         assertThat(commits).hasSize(2);
         assertThat(stateMachine.limits()).isEqualTo(DESIRED_LIMITS);

@@ -8,7 +8,6 @@ import io.grape.cluster.MemberConfig;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.FeatureVersion;
-import io.grape.codecs.FrameValidator;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
@@ -25,29 +24,29 @@ import io.grape.codecs.sbe.SessionConnectEncoder;
 import io.grape.codecs.sbe.SessionCredentialsEncoder;
 import io.grape.codecs.sbe.SessionEventDecoder;
 import io.grape.codecs.sbe.StatusEncoder;
-import io.grape.query.trace.RequestTracer;
+import io.grape.engine.trace.RequestTracer;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.InboundRing;
 import io.grape.raft.pipeline.InboundRouter;
 import io.grape.raft.pipeline.RequestSink;
+import io.grape.reads.TestContexts;
+import io.grape.reads.points.QueryPool;
 import io.grape.server.RequestReplies;
+import io.grape.server.metrics.IngressCounter;
+import io.grape.server.security.Authenticator;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
 import io.grape.server.session.SessionRegistry;
+import io.grape.server.session.TestSessions;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.capacity.NodeResources;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.query.NodeIdentity;
-import io.grape.store.query.QueryContext;
-import io.grape.store.query.QueryPool;
-import io.grape.store.query.QueryWorker;
 import io.grape.store.state.StateLimits;
 import io.grape.store.testing.EmptyStore;
-import io.grape.store.testing.TestContexts;
 import io.grape.store.testing.TestMachines;
 import io.grape.transport.ClientEgress;
 import io.grape.transport.MessageHandler;
@@ -88,8 +87,8 @@ class RequestDispatcherTest {
     private final List<ErrorCode> errors = new ArrayList<>();
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[256]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final SessionRegistry registry = new SessionRegistry();
-    private final ReplyPublisher replies = new ReplyPublisher(registry, HostedGroups.METADATA);
+    private final SessionRegistry registry = TestSessions.registry();
+    private final ReplyPublisher replies = new ReplyPublisher(registry, HostedGroups.METADATA, () -> 0);
     private final ShardRouter router = new ShardRouter(InitialShardTable.of(16, 1, List.of(0)));
     private final MetadataStateMachine state =
             new MetadataStateMachine(new ClusterState(router), replies, new StateLimits(16, 4));
@@ -102,23 +101,22 @@ class RequestDispatcherTest {
             () -> List.of(new MemberConfig(0, "a:1")),
             NodeLimits.defaults(),
             0,
-            SessionPolicy.unauthenticated(new AtomicLong(SESSION)::getAndIncrement));
-    private final RequestDispatcher dispatcher = new RequestDispatcher(
+            new SessionPolicy(new AtomicLong(SESSION)::getAndIncrement, Authenticator.NONE, () -> 0));
+    private final Ingress ingress = new Ingress(
+            new StubStreams(),
+            new InboundRouter(List.of(new InboundRing(8, 4096)), 0),
             sessions,
             replies,
-            new InboundRouter(List.of(new InboundRing(8, 4096)), 0),
             groups,
-            new IngressContext(
-                    state.cluster(),
-                    NodeLimits.defaults(),
-                    1 << 20,
-                    600_000,
-                    Runnable::run,
-                    NodeResources.unlimited(() -> 0, () -> 0),
-                    () -> 1,
-                    () -> 1,
-                    List.of()),
-            NO_ADMIN);
+            state.cluster(),
+            NodeLimits.defaults(),
+            600_000,
+            Runnable::run,
+            NodeResources.unlimited(() -> 0, () -> 0),
+            () -> 1,
+            () -> 1,
+            List.of());
+    private final RequestDispatcher dispatcher = new RequestDispatcher(ingress, NO_ADMIN);
 
     /** A transport with one client that accepts every message. */
     private final class StubStreams implements NodeStreams, ClientEgress {
@@ -186,7 +184,8 @@ class RequestDispatcherTest {
                 .sessionId(SESSION)
                 .groupId(HostedGroups.METADATA)
                 .encodedLength());
-        assertThat(dispatcher.reads()).isZero();
+        assertThat(sessions.requestMetrics().ingress().get(IngressCounter.READS))
+                .isZero();
 
         dispatch(new ListCollectionsEncoder()
                 .wrapAndApplyHeader(frame, 0, header)
@@ -195,24 +194,17 @@ class RequestDispatcherTest {
                 .consistency(Consistency.LOCAL)
                 .name("")
                 .encodedLength());
-        assertThat(dispatcher.reads()).isOne();
+        assertThat(sessions.requestMetrics().ingress().get(IngressCounter.READS))
+                .isOne();
     }
 
     /** Each component builds its handler registry on construction, which fails if a handler is missing. */
     @Test
     void everyOperationHasAHandler() {
-        QueryContext context = TestContexts.of(
-                new NodeIdentity(0, "", "", "", FeatureVersion.LATEST),
-                groups,
-                state.cluster(),
-                NodeLimits.defaults(),
-                4096);
         QueryPool pool = new QueryPool(1, replies, registry::isOpen, () -> 0, RequestTracer.untimed());
 
         assertThatNoException().isThrownBy(() -> TestMachines.data((_, _) -> new EmptyStore(), replies, 1, 1));
-        assertThatNoException()
-                .isThrownBy(() -> new QueryWorker(
-                        pool, new QueryWorker.Setup("query", false, () -> {}, failure -> {}), context, replies));
+        assertThatNoException().isThrownBy(() -> TestContexts.worker(pool, groups, state.cluster(), replies));
         assertThatNoException()
                 .isThrownBy(() -> InlineHandlers.create(
                         (_, _) -> ErrorCode.OK,
@@ -243,23 +235,6 @@ class RequestDispatcherTest {
         sendFirstFragment(SESSION, MessageLimits.MAX_REQUEST_BYTES + 1);
         sendFirstFragment(SESSION, 1);
         assertThat(errors).containsExactly(ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.MALFORMED_MESSAGE);
-    }
-
-    @Test
-    void clientOfAnOlderReleaseIsToldThatItsVersionIsUnsupported() {
-        int length = new SessionConnectEncoder()
-                .wrapAndApplyHeader(frame, 0, header)
-                .putCredentials(new byte[0], 0, 0)
-                .limit();
-        header.version(FrameValidator.MIN_VERSION - 1);
-
-        for (int attempt = 0; attempt < 2; attempt++) {
-            dispatcher.onInvalidFrame(frame, 0, length, length, FrameValidator.validate(frame, 0, length), 0);
-        }
-        sessions.doWork(0);
-
-        assertThat(errors).containsExactly(ErrorCode.UNSUPPORTED_VERSION);
-        assertThat(registry.isOpen(openedSessionId)).isFalse();
     }
 
     /** No operation needs more than the baseline yet, so the group is given a synthetic version below it. */

@@ -7,6 +7,7 @@ import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
@@ -42,14 +43,11 @@ class LatencyRecorderTest {
         first.record(2 * MS);
         second.record(2 * MS);
         second.record(30_000 * MS);
-        LatencyCollector collector = new LatencyCollector(
-                "t_seconds",
-                "help",
-                () -> List.of(
-                        new LabelledRecorder(Labels.of("kind", "a"), first),
-                        new LabelledRecorder(Labels.of("kind", "a"), second),
-                        new LabelledRecorder(Labels.of("kind", "b"), first)));
-        HistogramSnapshot snapshot = (HistogramSnapshot) collector.collect();
+        LatencyCollector collector = new LatencyCollector(() -> List.of(
+                new LabelledRecorder(Labels.of("kind", "a"), first),
+                new LabelledRecorder(Labels.of("kind", "a"), second),
+                new LabelledRecorder(Labels.of("kind", "b"), first)));
+        HistogramSnapshot snapshot = collector.collect(new MetricMetadata("t_seconds", "help"));
         assertThat(snapshot.getDataPoints()).hasSize(2);
         HistogramDataPointSnapshot seriesA = snapshot.getDataPoints().getFirst();
         ClassicHistogramBuckets buckets = seriesA.getClassicBuckets();

@@ -5,20 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.cluster.monitor.ClusterClock;
 import io.grape.cluster.monitor.SlowNodeDetector;
 import io.grape.cluster.monitor.WaitSampler;
-import io.grape.query.trace.RequestTracer;
+import io.grape.engine.trace.RequestTracer;
+import io.grape.platform.Counters;
 import io.grape.raft.pipeline.ReadySlots;
-import io.grape.server.metrics.MetricRegistrar.MetricDescriptor;
+import io.grape.reads.points.QueryCounter;
+import io.grape.server.IdleShardView;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.Health;
-import io.grape.shards.health.ShardView;
 import io.grape.store.capacity.NodeBudget;
-import io.grape.store.query.QueryCounters;
+import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricFamilyDescriptor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -28,27 +32,38 @@ public class MetricsPageTest {
     private static final String BEGIN = "<!-- begin: written by MetricsPageTest -->\n";
     private static final String END = "<!-- end -->\n";
 
-    /** Returns every metric that a node registers. */
+    /** A metric under its exported name. */
+    public record MetricDescriptor(String name, String type, List<String> labels, String help) {
+        static MetricDescriptor of(MetricFamilyDescriptor family) {
+            String suffix = switch (family.getType()) {
+                case COUNTER -> "_total";
+                case INFO -> "_info";
+                default -> "";
+            };
+            return new MetricDescriptor(
+                    family.getPrometheusName() + suffix,
+                    family.getType().name().toLowerCase(Locale.ROOT),
+                    List.copyOf(family.getLabelNames()),
+                    family.getMetadata().getHelp());
+        }
+    }
+
+    /** Returns every metric that a node registers, in order of registration. */
     public static List<MetricDescriptor> allMetrics() {
-        PrometheusRegistry registry = new PrometheusRegistry();
+        List<MetricDescriptor> metrics = new ArrayList<>();
+        PrometheusRegistry registry = new PrometheusRegistry() {
+            @Override
+            public void register(Collector collector) {
+                metrics.add(MetricDescriptor.of(collector.getMetricFamilyDescriptor()));
+                super.register(collector);
+            }
+        };
         MetricRegistrar registrar = new MetricRegistrar(registry);
         new NodeMetrics(0, "test", () -> true).register(registrar);
-        RequestMetrics.untimed().register(registrar);
-        new IngressMetrics(
-                        () -> 0,
-                        () -> 0,
-                        () -> 0,
-                        () -> 0,
-                        () -> 0,
-                        () -> 0,
-                        () -> 0,
-                        () -> 0,
-                        () -> 0,
-                        () -> 0,
-                        () -> 0,
-                        new RoutingMetrics())
+        new RequestMetrics(() -> 0).register(registrar);
+        new IngressMetrics(() -> 0, new Counters<>(IngressCounter.class), () -> 0, () -> 0, () -> 0, () -> 0)
                 .register(registrar);
-        new QueryMetrics(1, new QueryCounters(), RequestTracer.untimed(), () -> 0).register(registrar);
+        new QueryMetrics(1, new Counters<>(QueryCounter.class), RequestTracer.untimed()).register(registrar);
         new GroupMetrics(registrar, List::of).register();
         ProgressTimer.register(
                 List.of(new ProgressTimer(
@@ -60,14 +75,9 @@ public class MetricsPageTest {
         new CheckpointMetrics(registrar, List::of).register();
         var slowNodes = new SlowNodeDetector(
                 1, new WaitSampler(List.of(), () -> 0, 0), SlowNodeDetector.Timing.DEFAULT, true, _ -> {}, 0);
-        new PeerMetrics(slowNodes, new ClusterClock(1, () -> 0, () -> 0, _ -> true), List::of).register(registrar);
-        new HealthMetrics(() -> Health.GREEN).register(registrar);
-        new ShardMetrics(registrar, new ShardView() {
-                    @Override
-                    public Health health() {
-                        return Health.GREEN;
-                    }
-
+        new HealthMetrics(() -> Health.GREEN, slowNodes, new ClusterClock(1, () -> 0, () -> 0, _ -> true), List::of)
+                .register(registrar);
+        new ShardMetrics(registrar, new IdleShardView() {
                     @Override
                     public ShardTable table() {
                         return ShardTable.of(16, new ShardGroup(0, ShardGroup.NO_LEADER, List.of(0)));
@@ -75,7 +85,7 @@ public class MetricsPageTest {
                 })
                 .register();
         assertThat(Scrape.text(registry)).contains("grape_shards{state=\"ok\"} 16");
-        return registrar.descriptors();
+        return metrics;
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.grape.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.query.trace.RequestTracer;
+import io.grape.engine.trace.RequestTracer;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.ReadySlots;
 import io.grape.raft.pipeline.Statuses;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Principal;
-import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.common.PrivateFiles;
+import io.grape.common.security.Principal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -55,7 +55,8 @@ class ApiKeyTest {
                 List.of(
                         kept,
                         ApiKey.generate("a", Role.READ, RANDOM).key(),
-                        ApiKey.generate("b", Role.READ, RANDOM).key()));
+                        ApiKey.generate("b", Role.READ, RANDOM).key()),
+                null);
         FileTime modified = Files.getLastModifiedTime(file);
         List<String> lines = new ArrayList<>();
         try (KeyAuthenticator authenticator = KeyAuthenticator.open(file, new AuditLog(lines::add, () -> 0))) {
@@ -64,7 +65,8 @@ class ApiKeyTest {
                     List.of(
                             kept,
                             ApiKey.generate("b", Role.ADMIN, RANDOM).key(),
-                            ApiKey.generate("c", Role.READ, RANDOM).key()));
+                            ApiKey.generate("c", Role.READ, RANDOM).key()),
+                    null);
             Files.setLastModifiedTime(file, modified);
             authenticator.reloadIfModified();
         }
@@ -80,7 +82,7 @@ class ApiKeyTest {
         ApiKey.Generated reader = ApiKey.generate("reader", Role.READ, RANDOM);
         ApiKey.Generated other = ApiKey.generate("other", Role.ADMIN, RANDOM);
         Path file = directory.resolve("keys.yaml");
-        KeyFile.write(file, List.of(reader.key(), other.key()));
+        KeyFile.write(file, List.of(reader.key(), other.key()), null);
         try (KeyAuthenticator authenticator = KeyAuthenticator.open(file, AuditLog.disabled())) {
             assertThat(authenticator.authenticate(bytes(reader.token()))).isEqualTo(new Principal("reader", Role.READ));
             assertThat(authenticator.authenticate(bytes(other.token()))).isEqualTo(new Principal("other", Role.ADMIN));
@@ -100,7 +102,7 @@ class ApiKeyTest {
     void keyFileOmitsSecretsAndIsOwnerOnly() throws Exception {
         ApiKey.Generated generated = ApiKey.generate("reader", Role.READ, RANDOM);
         Path file = directory.resolve("keys.yaml");
-        KeyFile.write(file, List.of(generated.key()));
+        KeyFile.write(file, List.of(generated.key()), null);
         String secret = generated.token().substring("grape_reader_".length());
         assertThat(Files.readString(file)).doesNotContain(secret).contains("reader", "read");
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
@@ -110,7 +112,7 @@ class ApiKeyTest {
     void reloadAppliesValidChangesAndIgnoresMalformedFile() throws Exception {
         ApiKey.Generated first = ApiKey.generate("first", Role.WRITE, RANDOM);
         Path file = directory.resolve("keys.yaml");
-        KeyFile.write(file, List.of(first.key()));
+        KeyFile.write(file, List.of(first.key()), null);
         try (KeyAuthenticator authenticator = KeyAuthenticator.open(file, AuditLog.disabled())) {
             Principal principal = authenticator.authenticate(bytes(first.token()));
             assertThat(principal).isNotNull();
@@ -129,13 +131,14 @@ class ApiKeyTest {
                             Role.READ,
                             Principal.UNSCOPED,
                             first.key().salt(),
-                            first.key().hash())));
+                            first.key().hash())),
+                    null);
             Files.setLastModifiedTime(file, FileTime.fromMillis(2_000));
             authenticator.reloadIfModified();
             assertThat(authenticator.generation()).isGreaterThan(generation);
             assertThat(authenticator.isValid(principal)).as("role has changed").isFalse();
 
-            KeyFile.write(file, List.of());
+            KeyFile.write(file, List.of(), null);
             Files.setLastModifiedTime(file, FileTime.fromMillis(3_000));
             authenticator.reloadIfModified();
             assertThat(authenticator.authenticate(bytes(first.token()))).isNull();
@@ -148,13 +151,13 @@ class ApiKeyTest {
         ApiKey.Generated replacement = ApiKey.generate("reader", Role.READ, RANDOM);
         ApiKey.Generated other = ApiKey.generate("other", Role.READ, RANDOM);
         Path file = directory.resolve("keys.yaml");
-        KeyFile.write(file, List.of(leaked.key(), other.key()));
+        KeyFile.write(file, List.of(leaked.key(), other.key()), null);
         try (KeyAuthenticator authenticator = KeyAuthenticator.open(file, AuditLog.disabled())) {
             Principal revoked = authenticator.authenticate(bytes(leaked.token()));
             Principal unaffected = authenticator.authenticate(bytes(other.token()));
 
             // The key is removed and recreated between two polls.
-            KeyFile.write(file, List.of(replacement.key(), other.key()));
+            KeyFile.write(file, List.of(replacement.key(), other.key()), null);
             Files.setLastModifiedTime(file, FileTime.fromMillis(1_000));
             authenticator.reloadIfModified();
             assertThat(authenticator.isValid(revoked)).isFalse();
@@ -227,7 +230,7 @@ class ApiKeyTest {
     void narrowingAScopeInvalidatesSessionsAndAMalformedScopeGrantsNothing(@TempDir Path temporary) throws IOException {
         Path keys = temporary.resolve("scoped.yaml");
         ApiKey.Generated key = ApiKey.generate("shop", Role.READ, List.of("a", "b"), RANDOM);
-        KeyFile.write(keys, List.of(key.key()));
+        KeyFile.write(keys, List.of(key.key()), null);
         String yaml = Files.readString(keys);
         try (KeyAuthenticator reloading = KeyAuthenticator.open(keys, AuditLog.disabled())) {
             Principal before = reloading.authenticate(bytes(key.token()));

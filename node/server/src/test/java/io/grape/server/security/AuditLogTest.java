@@ -2,9 +2,9 @@ package io.grape.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;

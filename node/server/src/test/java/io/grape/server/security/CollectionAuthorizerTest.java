@@ -3,18 +3,17 @@ package io.grape.server.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.Operation;
-import io.grape.codecs.Principal;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.common.security.Principal;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.raft.pipeline.GroupStatus;
-import io.grape.server.session.ReplyPublisher;
-import io.grape.server.session.SessionRegistry;
+import io.grape.server.session.TestSessions;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.group.HostedGroup;
@@ -32,7 +31,7 @@ class CollectionAuthorizerTest {
     private static final Principal TENANT = new Principal("tenant", Role.ADMIN, List.of("mine"));
 
     private final DataStateMachine state =
-            TestMachines.data((_, _) -> new EmptyStore(), new ReplyPublisher(new SessionRegistry(), 1), 10, 10);
+            TestMachines.data((_, _) -> new EmptyStore(), TestSessions.replies(1), 10, 10);
 
     @BeforeEach
     void createCollections() {

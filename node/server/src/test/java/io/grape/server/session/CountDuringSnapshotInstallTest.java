@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
-import io.grape.codecs.FeatureVersion;
-import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.Consistency;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorReplyDecoder;
@@ -13,33 +11,32 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.QueryEncoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
+import io.grape.common.security.Principal;
+import io.grape.engine.trace.RequestTracer;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.Metric;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageCodec;
 import io.grape.model.stage.StageResult;
 import io.grape.model.stage.StageResultCodec;
-import io.grape.query.trace.RequestTracer;
 import io.grape.raft.pipeline.GroupStatus;
+import io.grape.reads.TestContexts;
+import io.grape.reads.points.QueryPool;
+import io.grape.reads.points.QueryWorker;
 import io.grape.server.security.AuditLog;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.apply.DataStateMachine;
-import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.store.query.NodeIdentity;
-import io.grape.store.query.QueryPool;
-import io.grape.store.query.QueryWorker;
 import io.grape.store.request.Requests;
 import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
 import io.grape.store.testing.EmptyStore;
-import io.grape.store.testing.TestContexts;
 import io.grape.transport.SendOutcome;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -54,8 +51,8 @@ class CountDuringSnapshotInstallTest {
     private static final ShardTable TABLE = InitialShardTable.of(16, 2, List.of(0));
 
     private final List<String> responses = new ArrayList<>();
-    private final SessionRegistry registry = new SessionRegistry();
-    private final ReplyPublisher replies = new ReplyPublisher(registry, 1);
+    private final SessionRegistry registry = TestSessions.registry();
+    private final ReplyPublisher replies = new ReplyPublisher(registry, 1, () -> 0);
     private final StateMachine data = newStateMachine(1, 7);
     private int indexReads;
 
@@ -104,12 +101,7 @@ class CountDuringSnapshotInstallTest {
                         new HostedGroup(1, data, this::appliedIndex, new GroupStatus())),
                 router);
         QueryPool pool = new QueryPool(1, replies, registry::isOpen, () -> 0, RequestTracer.untimed());
-        NodeIdentity identity = new NodeIdentity(0, "force", "", "", FeatureVersion.LATEST);
-        QueryWorker agent = new QueryWorker(
-                pool,
-                new QueryWorker.Setup("query", false, () -> {}, failure -> {}),
-                TestContexts.of(identity, groups, metadata.cluster(), NodeLimits.defaults(), 1 << 17),
-                replies);
+        QueryWorker agent = TestContexts.worker(pool, groups, metadata.cluster(), replies);
         count(agent, pool);
         count(agent, pool);
         assertThat(responses).containsExactly("MIGRATING", "100 points");

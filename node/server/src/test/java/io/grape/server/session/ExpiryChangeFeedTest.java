@@ -2,7 +2,6 @@ package io.grape.server.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
 import io.grape.codecs.sbe.EntryType;
@@ -11,6 +10,7 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.ReadChangesEncoder;
 import io.grape.codecs.sbe.UpdateDecoder;
+import io.grape.common.security.Principal;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.log.LogDecoder;
@@ -101,7 +101,7 @@ class ExpiryChangeFeedTest {
     }
 
     private void read(Journal journal, StateMachineFixture replica, long fromIndex) {
-        SessionRegistry registry = new SessionRegistry();
+        SessionRegistry registry = TestSessions.registry();
         registry.add(new Session(SESSION, 1, 1, new RecordingEgress(), Principal.ANONYMOUS, AuditLog.disabled(), 0));
         var request = new ReadChangesEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, header);
         request.sessionId(SESSION).groupId(1).fromIndex(fromIndex).maxBytes(4096);
@@ -109,7 +109,7 @@ class ExpiryChangeFeedTest {
         view.tryWrap(request.buffer(), 0, request.limit());
         var group = new HostedGroup(1, replica.machine, replica::index, new GroupStatus());
         var reader = new LogChangeReader(journal.group(1), group, new LogChangeReader.Page());
-        assertThat(reader.read(view, new ReplyPublisher(registry, 1))).isEqualTo(ErrorCode.OK);
+        assertThat(reader.read(view, new ReplyPublisher(registry, 1, () -> 0))).isEqualTo(ErrorCode.OK);
     }
 
     private final class RecordingEgress extends ConnectedEgress {

@@ -2,7 +2,6 @@ package io.grape.server.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
 import io.grape.codecs.sbe.EntryType;
@@ -13,6 +12,7 @@ import io.grape.codecs.sbe.GroupMigrationCommandEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.ReadChangesEncoder;
+import io.grape.common.security.Principal;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
@@ -43,10 +43,10 @@ class MigrationChangeFeedTest {
     @TempDir
     Path directory;
 
-    private final SessionRegistry registry = new SessionRegistry();
+    private final SessionRegistry registry = TestSessions.registry();
     private final DataStateMachine stateMachine = new DataStateMachine(
             (_, _) -> new EmptyStore(),
-            new ReplyPublisher(registry, 1),
+            new ReplyPublisher(registry, 1, () -> 0),
             new StateLimits(10, 10),
             new OwnedShards(1, InitialShardTable.of(16, 1, List.of(1))));
     private final List<String> received = new ArrayList<>();
@@ -90,7 +90,7 @@ class MigrationChangeFeedTest {
                         log,
                         new HostedGroup(1, stateMachine, () -> index, new GroupStatus()),
                         new LogChangeReader.Page())
-                .read(view, new ReplyPublisher(registry, 1));
+                .read(view, new ReplyPublisher(registry, 1, () -> 0));
     }
 
     @Test

@@ -2,13 +2,13 @@ package io.grape.server.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReplyDecoder;
 import io.grape.codecs.sbe.GetReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.common.security.Principal;
 import io.grape.server.security.AuditLog;
 import io.grape.store.request.UpdateCounts;
 import io.grape.transport.SendOutcome;
@@ -48,9 +48,9 @@ class ReplyPublisherTest {
     }
 
     private static ReplyPublisher newPublisher(RecordingEgress egress) {
-        SessionRegistry registry = new SessionRegistry();
+        SessionRegistry registry = TestSessions.registry();
         registry.add(new Session(5, 1, 1, egress, Principal.ANONYMOUS, AuditLog.disabled(), 0));
-        return new ReplyPublisher(registry, 1);
+        return new ReplyPublisher(registry, 1, () -> 0);
     }
 
     @Test
@@ -66,9 +66,9 @@ class ReplyPublisherTest {
             }
         };
         for (Principal caller : List.of(Principal.ANONYMOUS, new Principal("shop", Role.READ, List.of("mine")))) {
-            var sessions = new SessionRegistry();
+            var sessions = TestSessions.registry();
             sessions.add(new Session(5, 1, 1, recording, caller, AuditLog.disabled(), 0));
-            new ReplyPublisher(sessions, 1).rejected(5, 1, ErrorCode.DATA_CORRUPT, -1, "/data/theirs");
+            new ReplyPublisher(sessions, 1, () -> 0).rejected(5, 1, ErrorCode.DATA_CORRUPT, -1, "/data/theirs");
         }
         assertThat(texts).containsExactly("/data/theirs", ErrorMessages.text(ErrorCode.DATA_CORRUPT));
     }

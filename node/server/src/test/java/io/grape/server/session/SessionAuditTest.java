@@ -3,8 +3,8 @@ package io.grape.server.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.Operation;
-import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import io.grape.server.security.AdminAction;
 import io.grape.server.security.AuditLog;
 import java.util.List;

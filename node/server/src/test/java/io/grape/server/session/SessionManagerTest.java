@@ -7,9 +7,7 @@ import io.grape.cluster.MemberConfig;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.Operation;
-import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
-import io.grape.codecs.Token;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
@@ -22,7 +20,10 @@ import io.grape.codecs.sbe.SessionCredentialsEncoder;
 import io.grape.codecs.sbe.SessionEventDecoder;
 import io.grape.codecs.sbe.SessionStatus;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.common.security.Principal;
+import io.grape.common.security.Token;
 import io.grape.raft.pipeline.GroupStatus;
+import io.grape.server.metrics.IngressCounter;
 import io.grape.server.security.Authenticator;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.InitialShardTable;
@@ -50,7 +51,6 @@ import org.junit.jupiter.api.Test;
 
 class SessionManagerTest {
     private static final long MS = 1_000_000;
-    private static final int FAILURES_PER_SECOND = 3;
 
     /** Records the session events sent to a client. */
     private final class RecordingEgress implements ClientEgress {
@@ -129,7 +129,7 @@ class SessionManagerTest {
     private final List<RecordingEgress> egresses = new ArrayList<>();
     private final FakeAuthenticator authenticator = new FakeAuthenticator();
     private final GroupStatus status = new GroupStatus();
-    private final SessionRegistry registry = new SessionRegistry();
+    private final SessionRegistry registry = TestSessions.registry();
     private final SessionManager sessions = new SessionManager(
             new NodeStreams() {
                 @Override
@@ -159,15 +159,12 @@ class SessionManagerTest {
             () -> members,
             NodeLimits.defaults(),
             0,
-            new SessionPolicy(
-                    new java.util.SplittableRandom(1)::nextLong, authenticator, FAILURES_PER_SECOND, () -> 0));
+            new SessionPolicy(new java.util.SplittableRandom(1)::nextLong, authenticator, () -> 0));
 
     private HostedGroups groups() {
         ShardRouter router = new ShardRouter(InitialShardTable.of(16, 1, List.of(0, 1)));
         StateMachine state = new MetadataStateMachine(
-                new ClusterState(router),
-                new ReplyPublisher(new SessionRegistry(), HostedGroups.METADATA),
-                new StateLimits(16, 4));
+                new ClusterState(router), TestSessions.replies(HostedGroups.METADATA), new StateLimits(16, 4));
         return new HostedGroups(List.of(new HostedGroup(HostedGroups.METADATA, state, () -> 0, status)), router);
     }
 
@@ -200,7 +197,8 @@ class SessionManagerTest {
                         request(credentials(shared, "token".repeat(4000))),
                         request(credentials(shared, "admi"))))
                 .containsOnly(SessionManager.UNAUTHENTICATED);
-        assertThat(sessions.failedAuthentications()).isEqualTo(4);
+        assertThat(sessions.requestMetrics().ingress().get(IngressCounter.AUTHENTICATION_FAILURES))
+                .isEqualTo(4);
         assertThat(registry.find(request(credentials(shared, "reader")))
                         .principal()
                         .role())
@@ -340,7 +338,8 @@ class SessionManagerTest {
         assertThat(rejected.closed).isTrue();
         assertThat(sessions.allows(rejected.sessionId, SearchDecoder.TEMPLATE_ID))
                 .isFalse();
-        assertThat(sessions.failedAuthentications()).isEqualTo(1);
+        assertThat(sessions.requestMetrics().ingress().get(IngressCounter.AUTHENTICATION_FAILURES))
+                .isEqualTo(1);
     }
 
     @Test
@@ -370,8 +369,9 @@ class SessionManagerTest {
         for (int i = 0; i < 10_000; i++) {
             connect(1_000 + i, i, "invalid", i * MS / 100);
         }
-        assertThat(sessions.failedAuthentications()).isEqualTo(10_000);
-        assertThat(egresses).hasSize(FAILURES_PER_SECOND);
+        assertThat(sessions.requestMetrics().ingress().get(IngressCounter.AUTHENTICATION_FAILURES))
+                .isEqualTo(10_000);
+        assertThat(egresses).hasSize(SessionManager.FAILURES_PER_SECOND);
         connect(1, 1, "admin", 200 * MS);
         assertThat(egresses.getLast().statuses)
                 .as("valid keys are not rate limited")
@@ -403,7 +403,8 @@ class SessionManagerTest {
         connect(1, 8, "reader", MS);
         connect(1, 9, "invalid", MS);
         assertThat(egresses).as("same client id with other credentials").hasSize(maxSessions);
-        assertThat(sessions.rejectedConnects()).isEqualTo(3);
+        assertThat(sessions.requestMetrics().ingress().get(IngressCounter.REJECTED_SESSIONS))
+                .isEqualTo(3);
 
         connect(1, 10, "admin", MS);
         assertThat(egresses).hasSize(maxSessions + 1);

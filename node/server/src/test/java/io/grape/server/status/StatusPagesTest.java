@@ -2,11 +2,13 @@ package io.grape.server.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.durability.checkpoint.CheckpointCounter;
+import io.grape.platform.Counters;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.Statuses;
+import io.grape.server.IdleShardView;
 import io.grape.server.metrics.GroupView;
-import io.grape.server.session.ReplyPublisher;
-import io.grape.server.session.SessionRegistry;
+import io.grape.server.session.TestSessions;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.Health;
@@ -14,7 +16,6 @@ import io.grape.shards.health.ShardHealth;
 import io.grape.shards.health.ShardView;
 import io.grape.shards.load.ShardLoad;
 import io.grape.store.apply.DataStateMachine;
-import io.grape.store.checkpoint.CheckpointCounters;
 import io.grape.store.testing.EmptyStore;
 import io.grape.store.testing.TestMachines;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -32,12 +33,7 @@ class StatusPagesTest {
     private final StatusPages pages = new StatusPages(1, health, new PrometheusRegistry(), shards::get);
 
     /** Reports one migration and two shards under load. */
-    private static final class StubShardView implements ShardView {
-        @Override
-        public Health health() {
-            return Health.GREEN;
-        }
-
+    private static final class StubShardView extends IdleShardView {
         @Override
         public ShardTable table() {
             return ShardTable.of(16, new ShardGroup(1, 2, List.of(1, 2, 3)));
@@ -97,9 +93,9 @@ class StatusPagesTest {
         Statuses.lead(status, true, 2);
         Statuses.setCommitted(status, 50);
         AtomicLong applied = new AtomicLong(49);
-        DataStateMachine state =
-                TestMachines.data((_, _) -> new EmptyStore(), new ReplyPublisher(new SessionRegistry(), 1), 10, 10);
-        health.markStarted(() -> List.of(new GroupView(1, status, applied::get, state, new CheckpointCounters())));
+        DataStateMachine state = TestMachines.data((_, _) -> new EmptyStore(), TestSessions.replies(1), 10, 10);
+        health.markStarted(
+                () -> List.of(new GroupView(1, status, applied::get, state, new Counters<>(CheckpointCounter.class))));
 
         assertThat(health.readinessFailures()).containsExactly("replaying the log of group 1");
         applied.set(50);

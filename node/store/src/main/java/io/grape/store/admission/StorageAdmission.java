@@ -2,13 +2,13 @@ package io.grape.store.admission;
 
 import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ImportRowsDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateEncoder;
+import io.grape.common.security.Principal;
 import io.grape.platform.HotPath;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.apply.StorageAllowance;

@@ -3,7 +3,7 @@ package io.grape.store.apply;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.model.PointId;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.agrona.ExpandableArrayBuffer;

@@ -1,20 +1,20 @@
 package io.grape.store.apply;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.DigestMarkDecoder;
 import io.grape.codecs.sbe.DigestResultDecoder;
 import io.grape.codecs.sbe.ExpirePointsDecoder;
+import io.grape.engine.filter.Expiry;
+import io.grape.engine.trace.RequestTrace;
+import io.grape.engine.trace.RequestTracer;
 import io.grape.platform.HotPath;
-import io.grape.query.filter.Expiry;
-import io.grape.query.trace.RequestTrace;
-import io.grape.query.trace.RequestTracer;
 import io.grape.store.backup.PinnedState;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
 import io.grape.store.expiry.ExpiryBatch;
+import io.grape.store.legacy.ApplyRules;
 import io.grape.store.migration.GroupRows;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Replies;
@@ -86,7 +86,7 @@ public final class DataStateMachine extends StateMachine {
     Expiry expiryFor(RequestView write, Collection collection) {
         // A write that was accepted before the field was set still has its table epoch, which is a time in 1970, or
         // null.
-        boolean hasTime = featureVersion() >= FeatureVersion.V6 && write.acceptedAtMs() > Expiry.NO_TIME;
+        boolean hasTime = ApplyRules.hidesExpiredPoints(featureVersion()) && write.acceptedAtMs() > Expiry.NO_TIME;
         return hasTime ? Expiry.at(collection.schema(), write.acceptedAtMs()) : Expiry.NEVER;
     }
 

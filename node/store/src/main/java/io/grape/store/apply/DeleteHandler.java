@@ -2,8 +2,8 @@ package io.grape.store.apply;
 
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.engine.filter.Expiry;
 import io.grape.platform.HotPath;
-import io.grape.query.filter.Expiry;
 import io.grape.store.catalog.Collection;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.deduplication.WriteDeduplicator;

@@ -1,17 +1,17 @@
 package io.grape.store.apply;
 
+import io.grape.engine.index.HiddenShards;
+import io.grape.engine.index.PayloadSearcher;
+import io.grape.engine.index.RowSelection;
+import io.grape.engine.trace.PlanText;
+import io.grape.engine.update.CompiledBatch;
 import io.grape.model.filter.Filter;
 import io.grape.model.key.StoredIds;
-import io.grape.query.index.HiddenShards;
-import io.grape.query.index.PayloadSearcher;
-import io.grape.query.index.RowSelection;
-import io.grape.query.trace.PlanText;
-import io.grape.query.update.CompiledBatch;
 import io.grape.store.catalog.Collection;
 import io.grape.store.catalog.SequenceHistory;
-import io.grape.vectors.query.RowCursor;
-import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.RowCursor;
+import io.grape.vectors.search.StoreView;
+import io.grape.vectors.search.WorkMeter;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;

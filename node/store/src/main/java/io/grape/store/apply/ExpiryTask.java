@@ -1,13 +1,13 @@
 package io.grape.store.apply;
 
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.engine.filter.Expiry;
+import io.grape.engine.filter.PayloadReader;
 import io.grape.model.PointId;
-import io.grape.query.filter.Expiry;
-import io.grape.query.filter.PayloadReader;
 import io.grape.store.catalog.Collection;
 import io.grape.store.expiry.ExpiryBatch;
 import io.grape.store.state.EntryTask;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.util.BitSet;
 
 /**

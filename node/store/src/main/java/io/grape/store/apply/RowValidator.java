@@ -1,5 +1,6 @@
 package io.grape.store.apply;
 
+import io.grape.engine.filter.KeyedRows;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.Payloads;
@@ -8,7 +9,6 @@ import io.grape.model.Vector;
 import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
-import io.grape.query.filter.KeyedRows;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Datatype;
 import io.grape.vectors.model.Row;

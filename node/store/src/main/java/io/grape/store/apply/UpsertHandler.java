@@ -2,13 +2,13 @@ package io.grape.store.apply;
 
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.engine.filter.Expiry;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.PointId;
 import io.grape.model.update.WriteExpiry;
 import io.grape.platform.HotPath;
-import io.grape.query.filter.Expiry;
 import io.grape.store.catalog.Collection;
 import io.grape.store.catalog.DenseVector;
 import io.grape.store.config.NodeLimits;

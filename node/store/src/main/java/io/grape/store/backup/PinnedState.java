@@ -2,7 +2,7 @@ package io.grape.store.backup;
 
 import io.grape.store.catalog.Collection;
 import io.grape.store.storage.CollectionStore;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;

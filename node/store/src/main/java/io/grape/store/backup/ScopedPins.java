@@ -1,7 +1,7 @@
 package io.grape.store.backup;
 
-import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.PinAction;
+import io.grape.common.security.Principal;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

@@ -5,6 +5,7 @@ import io.grape.platform.HotPath;
 import io.grape.store.config.NodeLimits;
 import io.grape.vectors.PointStore;
 import java.util.Arrays;
+import org.agrona.collections.ArrayUtil;
 
 /**
  * Limits the total off-heap size of a node's stores.
@@ -66,9 +67,7 @@ public final class NodeBudget {
 
     /** Counts a store towards the budget. */
     public synchronized void add(PointStore store) {
-        PointStore[] updated = Arrays.copyOf(stores, stores.length + 1);
-        updated[stores.length] = store;
-        stores = updated;
+        stores = ArrayUtil.add(stores, store);
     }
 
     @SuppressWarnings("ReferenceEquality") // stores are compared by identity

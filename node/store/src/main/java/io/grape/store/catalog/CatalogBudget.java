@@ -1,8 +1,8 @@
 package io.grape.store.catalog;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import java.util.List;
 
 /** The limits of the catalog that all scopes share. */

@@ -1,12 +1,11 @@
 package io.grape.store.catalog;
 
 import io.grape.codecs.ErrorDetails;
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Principal;
 import io.grape.codecs.PublishRequest;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReason;
+import io.grape.common.security.Principal;
 import io.grape.model.Checks;
 import io.grape.model.PayloadPath;
 import io.grape.model.json.CatalogCodec;
@@ -29,6 +28,7 @@ import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import io.grape.shards.ShardHash;
 import io.grape.store.config.NodeLimits;
+import io.grape.store.legacy.ApplyRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -88,7 +88,7 @@ public final class CatalogEditor {
 
     /** Creates a collection. Unless {@code mustBeNew}, a matching existing one is accepted. */
     public void create(String name, CollectionSchema schema, boolean mustBeNew) {
-        checkVectorCount(SchemaInvariants.check(schema));
+        ApplyRules.checkVectorCount(SchemaInvariants.check(schema), featureVersion);
         CollectionDescriptor existing = base.byName(name);
         if (existing != null && existing.name().equals(name) && !mustBeNew) {
             if (satisfies(existing.schema(), schema)) {
@@ -106,7 +106,7 @@ public final class CatalogEditor {
         Checks.range("number of collections ever created", nextCollectionId, 0, ShardHash.BY_KEY_FLAG - 1);
         result = nextCollectionId | (schema.sharding() == Sharding.BY_KEY ? ShardHash.BY_KEY_FLAG : 0);
         // A restored collection has the tokens of its backup, also if an older command restores it.
-        Bm25Tokens tokens = Names.isStaging(name) ? Bm25Tokens.LEGACY : defaultTokens();
+        Bm25Tokens tokens = Names.isStaging(name) ? Bm25Tokens.LEGACY : ApplyRules.defaultTokens(featureVersion);
         CollectionSchema stored = schema.mapVectors(tokens::toStored).version(1);
         if (!Names.isStaging(name)) {
             for (Map.Entry<PayloadPath, PayloadIndex> index : schema.indexes().entrySet()) {
@@ -120,11 +120,7 @@ public final class CatalogEditor {
     /** An index keeps its tokens if it is defined again with the same analysis, as applications do on every start. */
     private PayloadIndex toStored(PayloadIndex requested, @Nullable PayloadIndex existing) {
         boolean keepsTokens = existing != null && existing.analysis().equals(requested.analysis());
-        return featureVersion < FeatureVersion.V6 || keepsTokens ? requested : requested.extendedFolding(true);
-    }
-
-    private Bm25Tokens defaultTokens() {
-        return featureVersion < FeatureVersion.V5 ? Bm25Tokens.LEGACY : Bm25Tokens.QDRANT;
+        return ApplyRules.extendsFolding(featureVersion) && !keepsTokens ? requested.extendedFolding(true) : requested;
     }
 
     /** Drops a collection, which frees its name and aliases. It is kept for the given period, or removed if that is null. */
@@ -184,7 +180,7 @@ public final class CatalogEditor {
     /** A purge needs the former names. The temporary one of a restore has no snapshots. */
     private CollectionDefinition renamed(CollectionDefinition old, String name) {
         boolean isKept =
-                featureVersion >= FeatureVersion.V6 && !old.name().equals(name) && !Names.isStaging(old.name());
+                ApplyRules.keepsFormerNames(featureVersion) && !old.name().equals(name) && !Names.isStaging(old.name());
         return (isKept ? old.withFormerNames(List.of(old.name())) : old).name(name);
     }
 
@@ -235,14 +231,15 @@ public final class CatalogEditor {
         for (SchemaChange change : changes) {
             SchemaChange stored = switch (change) {
                 case SchemaChange.AddVector(String name, VectorSpec spec) ->
-                    new SchemaChange.AddVector(name, defaultTokens().toStored(spec));
+                    new SchemaChange.AddVector(
+                            name, ApplyRules.defaultTokens(featureVersion).toStored(spec));
                 case SchemaChange.CreateIndex(PayloadPath path, PayloadIndex index) ->
                     new SchemaChange.CreateIndex(
                             path, toStored(index, schema.indexes().get(path)));
                 default -> change;
             };
             schema = stored.applyTo(schema);
-            checkVectorCount(schema);
+            ApplyRules.checkVectorCount(schema, featureVersion);
         }
         if (!schema.equals(old.schema())) {
             put(old.schema(schema.version(schema.version() + 1)));
@@ -253,12 +250,6 @@ public final class CatalogEditor {
     public void recordModel(int id, String vector, String identity) {
         VectorColumn column = definition(id).schema().column(vector);
         alter(id, List.of(RecordedModel.record(column, identity, featureVersion)));
-    }
-
-    private void checkVectorCount(CollectionSchema schema) {
-        if (featureVersion < FeatureVersion.V5) {
-            Checks.range("number of named vectors", schema.columns().size(), 0, CollectionSchema.BASELINE_MAX_VECTORS);
-        }
     }
 
     /** Applies alias actions in order. */
@@ -321,14 +312,6 @@ public final class CatalogEditor {
         checkSize("all collection definitions", totalBytes(), MAX_CATALOG_BYTES);
         CatalogCost.checkValues(base, entry());
         return entry();
-    }
-
-    /** Entries of earlier feature versions keep only the latest dropped collections. */
-    private int droppedPlaces() {
-        if (featureVersion >= FeatureVersion.V6) {
-            return Integer.MAX_VALUE;
-        }
-        return featureVersion == FeatureVersion.V5 ? 24 : 16;
     }
 
     /** Removes the oldest dropped collections while the catalog is too large. {@link #finish} does so too. */
@@ -401,7 +384,7 @@ public final class CatalogEditor {
     }
 
     private boolean exceedsLimit() {
-        return droppedIds.size() > droppedPlaces()
+        return droppedIds.size() > ApplyRules.maxDroppedCollections(featureVersion)
                 || encodedBytes.size() > NodeLimits.MAX_COLLECTIONS
                 || totalBytes() > MAX_CATALOG_BYTES
                 || CatalogCost.excessValues(base, entry()) > 0;

@@ -1,12 +1,12 @@
 package io.grape.store.catalog;
 
+import io.grape.engine.update.PointDraft;
 import io.grape.model.json.RecordedBm25;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorSpec;
 import io.grape.platform.HotPath;
-import io.grape.query.update.PointDraft;
 import io.grape.store.storage.CollectionStore;
 import java.util.Arrays;
 import java.util.stream.LongStream;

@@ -1,10 +1,10 @@
 package io.grape.store.catalog;
 
-import io.grape.codecs.Principal;
+import io.grape.common.security.Principal;
+import io.grape.engine.StorageColumns;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
-import io.grape.query.StorageColumns;
 import io.grape.vectors.model.Column;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.grape.store.catalog;
 
+import io.grape.engine.StorageColumns;
 import io.grape.model.schema.VectorColumn;
 import io.grape.platform.HotPath;
-import io.grape.query.StorageColumns;
 import io.grape.vectors.model.Column;
 import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;

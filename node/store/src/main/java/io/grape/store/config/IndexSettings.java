@@ -1,5 +1,7 @@
 package io.grape.store.config;
 
+import io.grape.common.config.Setting;
+import io.grape.common.config.Settings;
 import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.graph.GraphConfig;
 

@@ -1,8 +1,10 @@
 package io.grape.store.config;
 
 import io.grape.codecs.MessageLimits;
+import io.grape.common.config.Setting;
+import io.grape.common.config.Setting.OnJoin;
+import io.grape.common.config.Settings;
 import io.grape.model.schema.CollectionSchema;
-import io.grape.store.config.Setting.OnJoin;
 
 /**
  * Request and resource limits of a node. A request that exceeds a limit is rejected before it has any effect.

@@ -2,13 +2,10 @@ package io.grape.store.deduplication;
 
 import io.grape.platform.HotPath;
 import io.grape.platform.RowHash;
+import io.grape.shards.migration.ByteCursor;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
-import org.agrona.ExpandableArrayBuffer;
-import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -141,34 +138,19 @@ public final class DeduplicationTable {
     /**
      * Serializes the table deterministically, little-endian: {@code long evictedThrough, long timeMs, int count},
      * then each client's {@code long id} and {@link DeduplicationWindow#encode window} by ascending id.
-     *
-     * @return the offset after the last byte written
      */
-    public int encode(MutableDirectBuffer out, int offset) {
-        long[] ids = new long[windows.size()];
-        int count = 0;
-        for (DeduplicationWindow window : windows.values()) {
-            ids[count++] = window.clientId();
-        }
-        Arrays.sort(ids);
-        out.putLong(offset, evictedThrough, ByteOrder.LITTLE_ENDIAN);
-        out.putLong(offset + 8, timeMs, ByteOrder.LITTLE_ENDIAN);
-        out.putInt(offset + 16, count, ByteOrder.LITTLE_ENDIAN);
-        int position = offset + 20;
-        for (long id : ids) {
-            out.putLong(position, id, ByteOrder.LITTLE_ENDIAN);
-            position = windows.get(id).encode(out, position + Long.BYTES);
-        }
-        return position;
+    public byte[] encode() {
+        ByteCursor out = new ByteCursor().putLong(evictedThrough).putLong(timeMs);
+        out.putInt(windows.size());
+        encodeWindows().forEach((clientId, window) -> out.putLong(clientId).putRawBytes(window));
+        return out.toArray();
     }
 
     /** Returns each client's encoded window, by ascending client id. */
     public Map<Long, byte[]> encodeWindows() {
-        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(8192);
         Map<Long, byte[]> encoded = new TreeMap<>();
         for (DeduplicationWindow window : windows.values()) {
-            int length = window.encode(buffer, 0);
-            encoded.put(window.clientId(), Arrays.copyOf(buffer.byteArray(), length));
+            encoded.put(window.clientId(), window.encode());
         }
         return encoded;
     }

@@ -5,9 +5,8 @@ import static io.grape.platform.RowHash.mix;
 import io.grape.codecs.Sequences;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.shards.migration.ByteCursor;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import org.agrona.MutableDirectBuffer;
 
 /**
  * Stores the outcomes of the writes that one client may still retry. See Ongaro's thesis, section 6.3.
@@ -230,31 +229,22 @@ public final class DeduplicationWindow {
      * Serializes the window, little-endian: {@code long horizon, long acknowledgedThrough, long lastUsedIndex, long
      * lastUsedMs, int count}, then {@code long sequence, long index, int changed, int code, long detail} for each
      * outcome by ascending sequence.
-     *
-     * @return the offset after the last byte written
      */
-    int encode(MutableDirectBuffer out, int offset) {
-        out.putLong(offset, horizon, ByteOrder.LITTLE_ENDIAN);
-        out.putLong(offset + 8, acknowledgedThrough, ByteOrder.LITTLE_ENDIAN);
-        out.putLong(offset + 16, lastUsedIndex, ByteOrder.LITTLE_ENDIAN);
-        out.putLong(offset + 24, lastUsedMs, ByteOrder.LITTLE_ENDIAN);
-        int position = offset + 36;
+    byte[] encode() {
+        ByteCursor outcomes = new ByteCursor();
         int count = 0;
         // Loop over distances, because a bound on the sequence would overflow near Long.MAX_VALUE.
         for (int distance = 1; distance <= LENGTH; distance++) {
             long sequence = acknowledgedThrough + distance;
             if (contains(sequence)) {
-                out.putLong(position, sequence, ByteOrder.LITTLE_ENDIAN);
-                out.putLong(position + 8, index(sequence), ByteOrder.LITTLE_ENDIAN);
-                out.putInt(position + 16, changedCount(sequence), ByteOrder.LITTLE_ENDIAN);
-                out.putInt(position + 20, code(sequence), ByteOrder.LITTLE_ENDIAN);
-                out.putLong(position + 24, detail(sequence), ByteOrder.LITTLE_ENDIAN);
-                position += 32;
+                outcomes.putLong(sequence).putLong(index(sequence)).putInt(changedCount(sequence));
+                outcomes.putInt(code(sequence)).putLong(detail(sequence));
                 count++;
             }
         }
-        out.putInt(offset + 32, count, ByteOrder.LITTLE_ENDIAN);
-        return position;
+        ByteCursor out = new ByteCursor().putLong(horizon).putLong(acknowledgedThrough);
+        out.putLong(lastUsedIndex).putLong(lastUsedMs).putInt(count);
+        return out.putRawBytes(outcomes.toArray()).toArray();
     }
 
     /** Decodes the output of {@link #encode}. The buffer must be little-endian. */

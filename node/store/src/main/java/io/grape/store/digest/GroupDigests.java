@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
+import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -181,14 +182,7 @@ public final class GroupDigests implements CheckResult, AutoCloseable {
 
     @Override
     public void close() {
-        ShardDigestScan current = scan;
+        CloseHelper.closeAll(scan, nextScan.getAndSet(null));
         scan = null;
-        if (current != null) {
-            current.close();
-        }
-        ShardDigestScan queued = nextScan.getAndSet(null);
-        if (queued != null) {
-            queued.close();
-        }
     }
 }

@@ -6,7 +6,7 @@ import io.grape.shards.migration.RowDigest;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
 import io.grape.vectors.model.RowSummary;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.HashMap;

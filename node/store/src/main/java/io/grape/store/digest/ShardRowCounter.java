@@ -6,9 +6,8 @@ import io.grape.store.catalog.Collection;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.Quarantine;
 import io.grape.vectors.ShardRowIndex;
-import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
 import java.util.concurrent.TimeUnit;
@@ -123,9 +122,7 @@ public final class ShardRowCounter implements AutoCloseable {
                 scan(maxRows, nowNs);
             }
         } catch (VectorsException ex) {
-            if (ex.reason() != Reason.STORE_CLOSED && !quarantine.enterIfCorrupt(scannedId, ex)) {
-                throw ex;
-            }
+            quarantine.absorb(scannedId, ex);
             // A store is closed or corrupt. The next scan starts again once it has left the catalog.
             close();
         }

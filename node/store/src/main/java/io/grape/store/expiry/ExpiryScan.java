@@ -1,19 +1,19 @@
 package io.grape.store.expiry;
 
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.engine.filter.Expiry;
+import io.grape.engine.filter.KeyedRows;
+import io.grape.engine.filter.PayloadReader;
+import io.grape.engine.index.PayloadSearcher;
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
 import io.grape.model.key.KeyedId;
-import io.grape.query.filter.Expiry;
-import io.grape.query.filter.KeyedRows;
-import io.grape.query.filter.PayloadReader;
-import io.grape.query.index.PayloadSearcher;
 import io.grape.store.catalog.Collection;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.StoreView;
+import io.grape.vectors.search.WorkMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

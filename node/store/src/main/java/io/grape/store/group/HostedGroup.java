@@ -35,6 +35,12 @@ public record HostedGroup(
         return state.quarantine().isActive();
     }
 
+    /** Returns whether the replica leads and has applied the entries of earlier terms, so that its state is current. */
+    @HotPath
+    public boolean isReadyLeader() {
+        return status.isLeader() && appliedIndex.getAsLong() >= status.readyIndex();
+    }
+
     /** Returns the state machine of a data group. Must not be called for the metadata group. */
     @HotPath
     public DataStateMachine data() {

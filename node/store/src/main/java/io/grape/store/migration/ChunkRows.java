@@ -1,9 +1,9 @@
 package io.grape.store.migration;
 
+import io.grape.platform.Checksums;
 import io.grape.shards.migration.ByteCursor;
 import io.grape.vectors.model.Row;
 import java.nio.ByteOrder;
-import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -76,7 +76,7 @@ public final class ChunkRows {
     }
 
     void putDigest(ShardDigest digest) {
-        ByteCursor out = new ByteCursor(new ExpandableArrayBuffer());
+        ByteCursor out = new ByteCursor();
         digest.encode(out);
         byte[] bytes = out.toArray();
         putHeader(bytes.length, DIGEST, 0);
@@ -113,9 +113,7 @@ public final class ChunkRows {
 
     /** Returns the CRC32C of the first unsent bytes. */
     int crc(int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(buffer.byteArray(), start, length);
-        return (int) crc.getValue();
+        return Checksums.of(buffer.byteArray(), start, length);
     }
 
     /** Removes bytes that have been sent. */

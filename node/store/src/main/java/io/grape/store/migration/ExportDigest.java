@@ -10,7 +10,7 @@ import io.grape.vectors.model.Column;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

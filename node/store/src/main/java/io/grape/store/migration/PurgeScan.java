@@ -7,7 +7,7 @@ import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.util.ArrayDeque;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,6 @@ import java.nio.ByteOrder;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -49,7 +48,7 @@ public final class SealedState {
 
     /** Serializes the state deterministically. */
     public byte[] encode() {
-        ByteCursor out = new ByteCursor(new ExpandableArrayBuffer()).putInt(clients.size());
+        ByteCursor out = new ByteCursor().putInt(clients.size());
         clients.forEach((clientId, window) -> out.putLong(clientId).putBytes(window));
         return out.toArray();
     }

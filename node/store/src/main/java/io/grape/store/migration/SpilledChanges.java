@@ -3,7 +3,7 @@ package io.grape.store.migration;
 import io.grape.shards.migration.group.ShardChanges.Change;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.function.Consumer;

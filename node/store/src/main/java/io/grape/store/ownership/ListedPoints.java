@@ -29,12 +29,14 @@ public final class ListedPoints {
      */
     @HotPath
     public ListedPoints wrap(RequestView listing) {
+        return wrap(listing, listing.hasShardKey() ? readKey(listing) : null);
+    }
+
+    /** Like {@link #wrap(RequestView)}, given the request's decoded shard key. */
+    public ListedPoints wrap(RequestView listing, @Nullable StoredIds shardKey) {
         request = listing;
-        key = null;
-        storedIds = NO_IDS;
-        if (listing.hasShardKey()) {
-            readKey();
-        }
+        key = shardKey;
+        storedIds = shardKey == null ? NO_IDS : new PointId[count()];
         return this;
     }
 
@@ -48,10 +50,9 @@ public final class ListedPoints {
         return this;
     }
 
-    private void readKey() {
-        byte[] encoded = request.shardKey();
-        key = new StoredIds(ShardKey.fromBytes(encoded, 0, encoded.length));
-        storedIds = new PointId[count()];
+    private static StoredIds readKey(RequestView listing) {
+        byte[] encoded = listing.shardKey();
+        return new StoredIds(ShardKey.fromBytes(encoded, 0, encoded.length));
     }
 
     /** Returns the number of points. */

@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -176,7 +175,7 @@ final class MigrationStorage implements StagingArea {
     }
 
     byte[] encode() {
-        ByteCursor out = new ByteCursor(new ExpandableArrayBuffer());
+        ByteCursor out = new ByteCursor();
         out.putBytes(migrating.toByteArray()).putInt(imports.size());
         imports.forEach((shard, copy) -> copy.encode(out.putInt(shard)));
         return out.toArray();

@@ -13,6 +13,7 @@ import io.grape.platform.HotPath;
 import io.grape.shards.ShardHash;
 import io.grape.shards.ShardTable;
 import io.grape.shards.load.ShardCounters;
+import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.migration.SourceView;
@@ -46,13 +47,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which shards a data group owns, exports or imports, as determined by its own log. Checks writes against that
- * ownership and applies migration commands. {@link OwnedShardsCodec} specifies the serialized form.
+ * ownership and applies migration commands. {@link #save} specifies the serialized form.
  *
  * <p>Only the apply thread modifies this object; any thread may read it. Ownership changes are published as immutable
  * snapshots. {@link #ownershipVersion} acts as a seqlock: it is odd while a shard's rows are being published or hidden, so
  * that a search can detect an inconsistent read.
  */
 public final class OwnedShards implements ShardSource {
+    private static final int STATE_VERSION = 5;
+
     /** Maximum number of migration commands per log entry, which keeps an entry within 2 KiB. */
     public static final int MAX_COMMANDS_PER_ENTRY = 30;
 
@@ -509,10 +512,28 @@ public final class OwnedShards implements ShardSource {
         }
     }
 
-    /** Serializes the state deterministically. */
+    /**
+     * Serializes the state deterministically.
+     *
+     * <pre>
+     * State v5, little-endian
+     * offset  size  field       meaning
+     *      0     4  version     5
+     *      4     4  shardCount  S, a power of two
+     *      8   8*S  epochs      last recorded epoch of each shard
+     *      +     8  chunksHash  running hash of all applied chunks
+     *      +   4+n  shards      length-prefixed GroupShards
+     *      +   4+n  storage     length-prefixed MigrationStorage
+     *      +     *  sealed      int shardCount, then per shard: int shard, length-prefixed SealedState
+     * </pre>
+     */
     public byte[] save() {
-        return OwnedShardsCodec.encode(
-                new OwnedShardsCodec.State(epochs, chunksHash, shards.encode(), storage.encode(), sealedStates));
+        ByteCursor out = new ByteCursor().putInt(STATE_VERSION).putInt(epochs.length);
+        Arrays.stream(epochs).forEach(out::putLong);
+        out.putLong(chunksHash).putBytes(shards.encode()).putBytes(storage.encode());
+        out.putInt(sealedStates.size());
+        new TreeMap<>(sealedStates).forEach((shard, state) -> out.putInt(shard).putBytes(state));
+        return out.toArray();
     }
 
     /**
@@ -521,14 +542,23 @@ public final class OwnedShards implements ShardSource {
      */
     public void load(byte[] state) {
         beginChange();
-        OwnedShardsCodec.State saved = OwnedShardsCodec.decode(state, shardCount());
-        System.arraycopy(saved.epochs(), 0, epochs, 0, epochs.length);
+        ByteCursor in = new ByteCursor(new UnsafeBuffer(state), 0, state.length);
+        int version = in.getInt();
+        int savedShards = in.getInt();
+        if (version != STATE_VERSION || savedShards != shardCount()) {
+            throw new IllegalArgumentException("cannot load shard ownership state: found version " + version + " with "
+                    + savedShards + " shards, expected version " + STATE_VERSION + " with " + shardCount());
+        }
+        Arrays.setAll(epochs, _ -> in.getLong());
         hasMigrated = Arrays.stream(epochs).anyMatch(epoch -> epoch > ShardTable.FIRST_EPOCH);
-        chunksHash = saved.chunksHash();
-        shards.decode(new UnsafeBuffer(saved.shards()), 0, saved.shards().length);
-        storage.decode(saved.storage());
+        chunksHash = in.getLong();
+        byte[] savedSet = in.getBytes();
+        shards.decode(new UnsafeBuffer(savedSet), 0, savedSet.length);
+        storage.decode(in.getBytes());
         sealedStates.clear();
-        sealedStates.putAll(saved.sealedStates());
+        for (int remaining = in.getInt(); remaining > 0; remaining--) {
+            sealedStates.put(in.getInt(), in.getBytes());
+        }
         publishAll();
     }
 

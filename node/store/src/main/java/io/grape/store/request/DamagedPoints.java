@@ -4,15 +4,14 @@ import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReason;
+import io.grape.engine.filter.KeyedRows;
 import io.grape.model.PointId;
 import io.grape.model.schema.Sharding;
-import io.grape.query.filter.KeyedRows;
 import io.grape.store.catalog.Collection;
 import io.grape.store.storage.Quarantine;
 import io.grape.vectors.model.DamagedPointException;
-import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -65,9 +64,7 @@ public final class DamagedPoints {
             List<DamagedPointException> points = collection.store().damagedPoints(MAX_LISTED_POINTS + 1);
             return points.isEmpty() ? Optional.empty() : Optional.of(describe(collection, points));
         } catch (VectorsException ex) {
-            if (ex.reason() != Reason.STORE_CLOSED && !quarantine.enterIfCorrupt(collection.id(), ex)) {
-                throw ex;
-            }
+            quarantine.absorb(collection.id(), ex);
             return Optional.empty();
         }
     }

@@ -141,8 +141,7 @@ public final class Rejections {
         return request.reject(
                 ErrorCode.BAD_REQUEST,
                 ShardHash.isByKey(request.collectionId())
-                        ? "Shard key not specified: the collection has custom sharding, and the bulk and callback APIs cannot"
-                                + " name a key; use client.collection(collection).withShardKey(key)"
+                        ? "Shard key not specified: the collection has custom sharding; name a key with withShardKey"
                         : "the request has a shard key, but the collection does not have custom sharding; remove the key");
     }
 

@@ -1,7 +1,7 @@
 package io.grape.store.request;
 
-import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import org.agrona.MutableDirectBuffer;
 
 /** Sends responses to client sessions. Responses to closed sessions are dropped. Each thread uses its own instance. */

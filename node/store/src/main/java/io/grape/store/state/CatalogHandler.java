@@ -15,8 +15,10 @@ import io.grape.codecs.sbe.RecordModelDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UndropCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
+import io.grape.engine.trace.PlanText;
 import io.grape.model.Checks;
 import io.grape.model.json.Input;
+import io.grape.model.legacy.VersionedJson;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.rules.RequiredVersion;
 import io.grape.model.rules.SchemaRules;
@@ -26,7 +28,6 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.RecordedModel;
 import io.grape.model.schema.SchemaChange;
-import io.grape.query.trace.PlanText;
 import io.grape.store.catalog.CatalogCost;
 import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.catalog.CatalogEntry;
@@ -133,7 +134,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     @Override
     public int requiredVersion(RequestView request) {
         CatalogEditor.checkSize("the catalog change", request.length(), CatalogEditor.MAX_DEFINITION_BYTES);
-        int declared = LogDecoder.declaredVersion(json(request));
+        int declared = VersionedJson.declaredVersion(json(request));
         if (declared > FeatureVersion.LATEST) {
             return declared; // This release may not understand the content.
         }

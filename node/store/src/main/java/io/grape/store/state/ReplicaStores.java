@@ -1,8 +1,8 @@
 package io.grape.store.state;
 
+import io.grape.engine.StorageColumns;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.platform.HotPath;
-import io.grape.query.StorageColumns;
 import io.grape.store.backup.BackupPins;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CatalogEntry;

@@ -2,6 +2,7 @@ package io.grape.store.state;
 
 import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.CollectionDefinition;
+import io.grape.shards.migration.ByteCursor;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.CollectionDescriptor;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.agrona.ExpandableArrayBuffer;
 
 /**
  * Serializes the replicated state that is held outside the collection stores.
@@ -27,7 +27,7 @@ import org.agrona.ExpandableArrayBuffer;
  *     20     4  collections       number of collections
  *      +     *  collection        int length, JSON definition (see CatalogCodec)
  *      +     4  commandBytes      length of the next field
- *      +     *  commands          group-specific state, see ClusterState and OwnedShardsCodec
+ *      +     *  commands          group-specific state, see ClusterState and OwnedShards
  *      +     *  clients           see DeduplicationTable
  *      +     8  updatedBytes      see StorageAllowance
  *      +     8  limits            int maxClients, int maxCollections
@@ -100,35 +100,12 @@ public final class StateCodec {
             DeduplicationTable clients,
             long updatedBytes,
             StateLimits limits) {
-        ExpandableArrayBuffer out = new ExpandableArrayBuffer(4096 + commands.length);
         List<? extends CollectionDescriptor> collections = catalog.allIncludingDropped();
-        int position = putInt(out, 0, catalog.nextCollectionId());
-        position = putInt(out, position, VERSION);
-        out.putLong(position, catalog.revision(), ByteOrder.LITTLE_ENDIAN);
-        position += Long.BYTES;
-        position = putInt(out, position, featureVersion);
-        position = putInt(out, position, collections.size());
-        for (CollectionDescriptor collection : collections) {
-            byte[] definition = collection.encodedDefinition();
-            position = putInt(out, position, definition.length);
-            out.putBytes(position, definition);
-            position += definition.length;
-        }
-        position = putInt(out, position, commands.length);
-        out.putBytes(position, commands);
-        position = clients.encode(out, position + commands.length);
-        out.putLong(position, updatedBytes, ByteOrder.LITTLE_ENDIAN);
-        position += Long.BYTES;
-        position = putInt(out, position, limits.maxClients());
-        position = putInt(out, position, limits.maxCollections());
-        byte[] bytes = new byte[position];
-        out.getBytes(0, bytes);
-        return bytes;
-    }
-
-    private static int putInt(ExpandableArrayBuffer out, int position, int value) {
-        out.putInt(position, value, ByteOrder.LITTLE_ENDIAN);
-        return position + Integer.BYTES;
+        ByteCursor out = new ByteCursor().putInt(catalog.nextCollectionId()).putInt(VERSION);
+        out.putLong(catalog.revision()).putInt(featureVersion).putInt(collections.size());
+        collections.forEach(collection -> out.putBytes(collection.encodedDefinition()));
+        out.putBytes(commands).putRawBytes(clients.encode()).putLong(updatedBytes);
+        return out.putInt(limits.maxClients()).putInt(limits.maxCollections()).toArray();
     }
 
     /** Decodes the definitions and leaves the buffer positioned for {@link #decodeCommands}. */

@@ -1,6 +1,5 @@
 package io.grape.store.state;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.GrapeException;
@@ -14,6 +13,7 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SetCatalogDecoder;
 import io.grape.codecs.sbe.SetLimitsDecoder;
 import io.grape.codecs.sbe.TimeAdvanceDecoder;
+import io.grape.common.FaultException;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.EntryApplier;
 import io.grape.store.backup.PinnedState;

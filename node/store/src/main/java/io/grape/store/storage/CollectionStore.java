@@ -2,15 +2,15 @@ package io.grape.store.storage;
 
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.engine.index.StoreIndex;
 import io.grape.platform.HotPath;
-import io.grape.query.index.StoreIndex;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.ShardRowIndex;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.StoreDamage;
 import java.util.List;
 import java.util.function.Consumer;

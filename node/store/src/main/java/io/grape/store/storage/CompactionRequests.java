@@ -1,7 +1,7 @@
 package io.grape.store.storage;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
+import io.grape.common.FaultException;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;

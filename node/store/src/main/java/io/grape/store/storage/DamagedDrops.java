@@ -1,7 +1,7 @@
 package io.grape.store.storage;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package io.grape.store.storage;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.engine.index.StoreIndex;
 import io.grape.platform.HotPath;
-import io.grape.query.index.StoreIndex;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.capacity.IndexingBackpressure;
 import io.grape.store.capacity.NodeBudget;
+import io.grape.store.legacy.ApplyRules;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.ShardRowIndex;
@@ -15,7 +15,7 @@ import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.StoreDamage;
 import java.util.List;
 import java.util.function.Consumer;
@@ -101,7 +101,7 @@ public final class MappedStore implements CollectionStore {
 
     @Override
     public void put(Row row, int featureVersion) {
-        store.put(row, featureVersion >= FeatureVersion.V5);
+        store.put(row, ApplyRules.mayReviseVectors(featureVersion));
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.grape.store.storage;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
 import io.grape.platform.HotPath;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
@@ -53,6 +53,20 @@ public final class Quarantine {
     /** Like {@link #enterIfCorrupt(Throwable)}, for a failure of one store, which may be among the {@link DamagedDrops}. */
     public boolean enterIfCorrupt(int storeId, Throwable failure) {
         return damagedDrops.tolerate(storeId, failure) || enterIfCorrupt(failure);
+    }
+
+    /** Rethrows the failure of a background read, unless the store is closed, or corrupt and now quarantined. */
+    public void absorb(VectorsException failure) {
+        if (failure.reason() != Reason.STORE_CLOSED && !enterIfCorrupt(failure)) {
+            throw failure;
+        }
+    }
+
+    /** Like {@link #absorb(VectorsException)}, for a store that may be among the {@link DamagedDrops}. */
+    public void absorb(int storeId, VectorsException failure) {
+        if (failure.reason() != Reason.STORE_CLOSED && !enterIfCorrupt(storeId, failure)) {
+            throw failure;
+        }
     }
 
     /** Returns the first link in a chain of causes that reports corruption, or null. */

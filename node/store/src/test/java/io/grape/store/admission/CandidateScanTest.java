@@ -180,7 +180,7 @@ class CandidateScanTest {
         RequestView before = scanned(DELETE_ZEROS);
         apply(request(Update.setPayload(Selector.ids(1), Map.of("n", 0))));
         RequestView after = scanned(Update.delete(where(field("n").eq(2))));
-        var copy = new MappedStore(PointStore.open(
+        var copy = new MappedStore(PointStore.create(
                 PointStoreConfig.of(directory.resolve("copy"), collection().columns(), 1L << 30)));
         for (int row = 9; row >= 0; row--) {
             copy.put(collection().store().writerView().read(row, new Row()));

@@ -12,6 +12,7 @@ import io.grape.model.Point;
 import io.grape.model.TextAnalysis;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.CatalogCodec;
+import io.grape.model.log.EncodedFilters;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.log.SearchFilters;
 import io.grape.model.schema.Metric;
@@ -109,7 +110,7 @@ class RulesBeforeTheLogTest {
 
     @Test
     void filterOfASearchIsCheckedByTheNode() {
-        byte[] encoded = SearchFilters.encode(Filter.slice(0, 0));
+        byte[] encoded = EncodedFilters.of(Filter.slice(0, 0));
 
         assertThatThrownBy(() -> SearchFilters.decode(new UnsafeBuffer(encoded)))
                 .hasMessageContaining("slice total");

@@ -1,8 +1,8 @@
 package io.grape.store.admission;
 
-import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.Statuses;
 import io.grape.shards.ShardRouter;

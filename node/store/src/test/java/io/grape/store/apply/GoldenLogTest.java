@@ -59,6 +59,8 @@ class GoldenLogTest {
                                 PayloadPath.Step.class,
                                 ShardKey.class)
                         .flatMap(GoldenLogTest::kindsOf)
+                        // DocumentsTest shows that a document cannot enter the log.
+                        .filter(kind -> kind != Vector.Document.class)
                         .toList());
     }
 

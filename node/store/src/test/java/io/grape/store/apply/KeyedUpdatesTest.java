@@ -11,6 +11,7 @@ import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ImportRowsEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.engine.filter.KeyedRows;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
@@ -27,7 +28,6 @@ import io.grape.model.schema.Sharding;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.model.update.Update.KeyChange;
-import io.grape.query.filter.KeyedRows;
 import io.grape.shards.ShardHash;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.admission.TestAdmission;
@@ -43,8 +43,8 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.search.StoreView;
+import io.grape.vectors.search.WorkMeter;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -101,7 +101,7 @@ class KeyedUpdatesTest {
     @BeforeEach
     void createCollection(@TempDir Path directory) {
         StoreFactory stores = (id, columns) ->
-                new MappedStore(PointStore.open(PointStoreConfig.of(directory.resolve("c" + id), columns, 2L << 30)));
+                new MappedStore(PointStore.create(PointStoreConfig.of(directory.resolve("c" + id), columns, 2L << 30)));
         OwnedShards shards = new OwnedShards(1, InitialShardTable.of(1, 1, List.of(1)));
         machine = new DataStateMachine(stores, new Recorder(), new StateLimits(10, 10), shards);
         submit(new Requests().create(1, 1, "c", SCHEMA));

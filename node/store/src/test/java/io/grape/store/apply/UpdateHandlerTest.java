@@ -15,6 +15,8 @@ import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateEncoder;
+import io.grape.engine.index.StoreIndex;
+import io.grape.engine.trace.RequestTracer;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.Vector;
@@ -25,8 +27,6 @@ import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
-import io.grape.query.index.StoreIndex;
-import io.grape.query.trace.RequestTracer;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.admission.TestAdmission;
 import io.grape.store.capacity.DiskSpaceMonitor;
@@ -49,7 +49,7 @@ import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -118,7 +118,7 @@ class UpdateHandlerTest {
     void open() {
         StoreFactory stores = (id, columns) -> new MappedStore(
                 VectorCollection.of(
-                        PointStore.open(PointStoreConfig.of(directory.resolve("c" + id), columns, budgetBytes)),
+                        PointStore.create(PointStoreConfig.of(directory.resolve("c" + id), columns, budgetBytes)),
                         IndexConfig.disabled()),
                 StoreIndex.NONE,
                 new NodeBudget(Long.MAX_VALUE, disk),

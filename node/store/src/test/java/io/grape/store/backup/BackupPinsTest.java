@@ -11,7 +11,7 @@ import io.grape.model.schema.Metric;
 import io.grape.model.update.Update;
 import io.grape.store.request.Requests;
 import io.grape.store.testing.StateMachineFixture;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;

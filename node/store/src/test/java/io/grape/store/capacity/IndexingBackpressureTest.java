@@ -10,10 +10,12 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.store.admission.TestAdmission;
 import io.grape.store.apply.DataStateMachine;
+import io.grape.store.config.IndexSettings;
 import io.grape.store.request.Requests;
 import io.grape.store.storage.MappedStore;
 import io.grape.store.testing.IgnoredReplies;
 import io.grape.store.testing.TestMachines;
+import io.grape.store.testing.TestPoints;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.collection.IndexBuilder;
@@ -24,6 +26,7 @@ import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.segment.StoreManifest;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
@@ -184,7 +187,7 @@ class IndexingBackpressureTest {
                 .mapToObj(id -> Column.dense(id, 2, Metric.EUCLIDEAN))
                 .toList();
         VectorCollection points = VectorCollection.of(
-                PointStore.open(PointStoreConfig.of(directory, columns, 1L << 30)),
+                PointStore.create(PointStoreConfig.of(directory, columns, 1L << 30)),
                 new IndexConfig(true, 1, 1, GraphConfig::of));
         for (int id = 0; id < 300; id++) {
             Row row = new Row().reset(0, id, 1);
@@ -318,11 +321,13 @@ class IndexingBackpressureTest {
 
     @Test
     void fullBacklogAdmitsWritesDuringVerification(@TempDir Path directory) {
+        StoreManifest saved;
         try (VectorCollection points = openWithFullBacklog(directory)) {
             indexRows(points, Integer.MAX_VALUE);
-            points.points().checkpoint(1);
+            saved = points.points().captureManifest(1);
+            points.checkpointIndex();
         }
-        try (VectorCollection points = openWithFullBacklog(directory)) {
+        try (VectorCollection points = withFullBacklog(PointStore.open(storeConfig(directory), saved, Runnable::run))) {
             assertThat(writesAdmittedWithoutInsertions(points)).isBetween(5, 15);
         }
     }
@@ -332,7 +337,8 @@ class IndexingBackpressureTest {
         try (VectorCollection points = openWithFullBacklog(directory)) {
             indexRows(points, Integer.MAX_VALUE);
             for (int id = 0; id < 200; id++) {
-                points.points().remove(0, id);
+                points.points().delete(0, id);
+                points.points().publish();
             }
             fill(points, 16, 300, 100);
             IndexingBackpressure.Gate gate = IndexingBackpressure.NONE.newGate();
@@ -379,11 +385,16 @@ class IndexingBackpressureTest {
         }
     }
 
+    private static PointStoreConfig storeConfig(Path directory) {
+        return PointStoreConfig.of(directory, List.of(Column.dense(0, 16, Metric.EUCLIDEAN)), 1L << 30);
+    }
+
     private static VectorCollection openWithFullBacklog(Path directory) {
-        VectorCollection points = VectorCollection.of(
-                PointStore.open(
-                        PointStoreConfig.of(directory, List.of(Column.dense(0, 16, Metric.EUCLIDEAN)), 1L << 30)),
-                new IndexConfig(true, 1, 1, GraphConfig::of));
+        return withFullBacklog(PointStore.create(storeConfig(directory)));
+    }
+
+    private static VectorCollection withFullBacklog(PointStore store) {
+        VectorCollection points = VectorCollection.of(store, new IndexConfig(true, 1, 1, GraphConfig::of));
         fill(points, 16, (int) points.points().rowCount(), 300);
         points.buildWork(4);
         return points;
@@ -413,9 +424,9 @@ class IndexingBackpressureTest {
 
     private static VectorCollection open(Path directory, int dimension) {
         return VectorCollection.of(
-                PointStore.open(PointStoreConfig.of(
+                PointStore.create(PointStoreConfig.of(
                         directory, List.of(Column.dense(0, dimension, Metric.EUCLIDEAN)), 1L << 30)),
-                IndexConfig.defaults());
+                IndexSettings.defaults().toConfig());
     }
 
     private static void indexRows(VectorCollection points, int rows) {
@@ -430,7 +441,7 @@ class IndexingBackpressureTest {
             for (int i = 0; i < dimension; i++) {
                 vector.putFloat(i * Float.BYTES, (float) Math.sin(row * 31 + i), ByteOrder.LITTLE_ENDIAN);
             }
-            points.points().upsert(0, row, row + 1, vector, 0, vector, 0, 0);
+            TestPoints.upsert(points.points(), row, row + 1, vector);
         }
     }
 }

@@ -8,7 +8,6 @@ import io.grape.store.testing.StateMachineFixture;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
-import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -216,10 +215,8 @@ class ClientExpiryTest {
             table.endUpdate(window, client);
             table.advanceTime(10, EXPIRY_MS);
         }
-        ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
-        int end = table.encode(bytes, 5);
         DeduplicationTable decoded = new DeduplicationTable(2);
-        decoded.decode(ByteBuffer.wrap(bytes.byteArray(), 5, end - 5).slice().order(ByteOrder.LITTLE_ENDIAN));
+        decoded.decode(ByteBuffer.wrap(table.encode()).order(ByteOrder.LITTLE_ENDIAN));
         assertThat(decoded.hash()).isEqualTo(table.hash());
         assertThat(decoded.size()).isEqualTo(2);
         assertThat(decoded.evictedThrough()).isEqualTo(table.evictedThrough()).isEqualTo(2);

@@ -7,13 +7,10 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
 class DeduplicationTableTest {
     private static final int MAX_CLIENTS = 32;
-
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
 
     @Test
     void restoredTableEvictsMigratedClientsInSameOrder() {
@@ -21,12 +18,12 @@ class DeduplicationTableTest {
         DeduplicationTable running = new DeduplicationTable(MAX_CLIENTS);
         for (long clientId :
                 random.longs(MAX_CLIENTS, 1, Long.MAX_VALUE).sorted().toArray()) {
-            running.merge(clientId, encoded(new DeduplicationWindow(clientId, 0).encode(buffer, 0)), 1);
+            running.merge(clientId, encoded(new DeduplicationWindow(clientId, 0).encode()), 1);
         }
 
         for (long index = 2; index < MAX_CLIENTS; index++) {
             DeduplicationTable restored = new DeduplicationTable(MAX_CLIENTS);
-            restored.decode(encoded(running.encode(buffer, 0)));
+            restored.decode(encoded(running.encode()));
             long newClientId = random.nextLong(1, Long.MAX_VALUE);
             for (DeduplicationTable table : List.of(running, restored)) {
                 table.endUpdate(Objects.requireNonNull(table.beginUpdate(newClientId, index - 1)), index);
@@ -45,13 +42,13 @@ class DeduplicationTableTest {
         DeduplicationWindow migrated = new DeduplicationWindow(2, 0);
         migrated.put(7, 100, 1, (short) 0);
 
-        table.merge(2, encoded(migrated.encode(buffer, 0)), 6);
+        table.merge(2, encoded(migrated.encode()), 6);
 
         assertThat(table.beginUpdate(2, 6).contains(7)).isTrue();
         assertThat(table.beginUpdate(1, 6).contains(1)).isTrue();
     }
 
-    private ByteBuffer encoded(int length) {
-        return ByteBuffer.wrap(buffer.byteArray(), 0, length).order(ByteOrder.LITTLE_ENDIAN);
+    private static ByteBuffer encoded(byte[] bytes) {
+        return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 }

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Random;
 import java.util.TreeMap;
-import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
 class DeduplicationWindowTest {
@@ -71,10 +70,8 @@ class DeduplicationWindowTest {
     void maximumSequenceSurvivesRoundTrip() {
         window.acknowledge(Long.MAX_VALUE - 1);
         window.put(Long.MAX_VALUE, 100, 1, (short) 0);
-        ExpandableArrayBuffer saved = new ExpandableArrayBuffer();
-        int length = window.encode(saved, 0);
-        DeduplicationWindow loaded = DeduplicationWindow.decode(
-                1, ByteBuffer.wrap(saved.byteArray(), 0, length).order(ByteOrder.LITTLE_ENDIAN));
+        DeduplicationWindow loaded =
+                DeduplicationWindow.decode(1, ByteBuffer.wrap(window.encode()).order(ByteOrder.LITTLE_ENDIAN));
         assertThat(loaded.contains(Long.MAX_VALUE)).isTrue();
         assertThat(loaded.hash()).isEqualTo(window.hash());
     }

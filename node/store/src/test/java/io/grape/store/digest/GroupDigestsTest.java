@@ -17,6 +17,7 @@ import io.grape.store.state.StateLimits;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;
 import io.grape.store.storage.StoreFactory;
+import io.grape.store.testing.TestPoints;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Row;
@@ -61,7 +62,7 @@ class GroupDigestsTest {
         Replica(String name) {
             owned.setDigests(digests);
             StoreFactory stores = (id, columns) -> new MappedStore(
-                    PointStore.open(PointStoreConfig.of(directory.resolve(name + id), columns, 1L << 30)));
+                    PointStore.create(PointStoreConfig.of(directory.resolve(name + id), columns, 1L << 30)));
             machine = new DataStateMachine(stores, new NoOpReplies(), new StateLimits(100, 10), owned);
         }
 
@@ -159,9 +160,15 @@ class GroupDigestsTest {
         UnsafeBuffer corruptVector = new UnsafeBuffer(new byte[8]);
         corruptVector.putFloat(0, -1f, ByteOrder.LITTLE_ENDIAN);
         Replica diverged = replicas.getLast();
-        ((MappedStore) diverged.machine.catalog().byIdIncludingDropped(1).store())
-                .points()
-                .upsert(0, corruptId, corruptId + 2, corruptVector, 0, corruptVector, 0, 0);
+        TestPoints.upsert(
+                ((MappedStore) diverged.machine
+                                .catalog()
+                                .byIdIncludingDropped(1)
+                                .store())
+                        .points(),
+                corruptId,
+                corruptId + 2,
+                corruptVector);
         runCheck(task, 3 * INTERVAL_NS);
         assertThat(replicas.getFirst().digests.mismatches()).isZero();
         assertThat(diverged.digests.mismatches()).isEqualTo(1);
@@ -301,9 +308,15 @@ class GroupDigestsTest {
         Replica diverged = replicas.getLast();
         replicas.forEach(Replica::applyAll);
         UnsafeBuffer corruptVector = new UnsafeBuffer(new byte[8]);
-        ((MappedStore) diverged.machine.catalog().byIdIncludingDropped(1).store())
-                .points()
-                .upsert(0, firstOwnedId(), 1000, corruptVector, 0, corruptVector, 0, 0);
+        TestPoints.upsert(
+                ((MappedStore) diverged.machine
+                                .catalog()
+                                .byIdIncludingDropped(1)
+                                .store())
+                        .points(),
+                firstOwnedId(),
+                1000,
+                corruptVector);
         ConsistencyCheckTask task = leaderTask(leader);
         for (int cycle = 0; cycle < 500; cycle++) {
             task.doWork(cycle * INTERVAL_NS);

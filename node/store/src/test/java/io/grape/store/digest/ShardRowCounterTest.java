@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.engine.StorageColumns;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
-import io.grape.query.StorageColumns;
 import io.grape.shards.ShardHash;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.apply.DataStateMachine;
@@ -18,6 +18,7 @@ import io.grape.store.request.Replies;
 import io.grape.store.request.Requests;
 import io.grape.store.state.StateLimits;
 import io.grape.store.storage.MappedStore;
+import io.grape.store.testing.TestPoints;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
@@ -68,7 +69,7 @@ class ShardRowCounterTest {
     void start() {
         machine = new DataStateMachine(
                 (id, columns) -> new MappedStore(
-                        PointStore.open(PointStoreConfig.of(directory.resolve("s" + id), columns, 1L << 30))),
+                        PointStore.create(PointStoreConfig.of(directory.resolve("s" + id), columns, 1L << 30))),
                 new NoOpReplies(),
                 new StateLimits(100, 10),
                 new OwnedShards(1, InitialShardTable.of(SHARDS, 1, List.of(0))));
@@ -231,14 +232,14 @@ class ShardRowCounterTest {
         upsert(1, 5, true);
         upsert(1, 5, false);
         assertCounts(count());
-        MappedStore compacted = new MappedStore(PointStore.open(PointStoreConfig.of(
+        MappedStore compacted = new MappedStore(PointStore.create(PointStoreConfig.of(
                 directory.resolve("renewed"),
                 List.of(Column.dense(0, 2, StorageColumns.metric(Metric.DOT))),
                 1L << 30)));
         UnsafeBuffer vector = new UnsafeBuffer(new byte[2 * Float.BYTES]);
         vector.putFloat(0, 5, ByteOrder.LITTLE_ENDIAN);
         vector.putFloat(Float.BYTES, sequence, ByteOrder.LITTLE_ENDIAN);
-        compacted.points().upsert(0, 5, index, vector, 0, vector, 0, 0);
+        TestPoints.upsert(compacted.points(), 5, index, vector);
         Collection points = Objects.requireNonNull(machine.catalog().byIdIncludingDropped(1));
         assertThat(compacted.stateHash()).isEqualTo(points.store().stateHash());
         machine.stores().replace(points, compacted);

@@ -2,9 +2,9 @@ package io.grape.store.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.engine.StorageColumns;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
-import io.grape.query.StorageColumns;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
@@ -36,7 +36,7 @@ class ExportDigestTest {
 
     @Test
     void equalsAFullScanThroughWritesAndCompactions(@TempDir Path directory) {
-        store = new MappedStore(PointStore.open(PointStoreConfig.of(directory.resolve("first"), COLUMNS, 1L << 28)));
+        store = new MappedStore(PointStore.create(PointStoreConfig.of(directory.resolve("first"), COLUMNS, 1L << 28)));
         write(2_000);
         try (ExportDigest digest = new ExportDigest(SCOPE, this::catalog)) {
             assertThat(digest.advance()).isFalse();

@@ -9,14 +9,13 @@ import io.grape.store.request.Requests;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.testing.StateMachineFixture;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -121,7 +120,7 @@ class ShardImportTest {
     }
 
     private ShardImport reload(ShardImport copy) {
-        ByteCursor out = new ByteCursor(new ExpandableArrayBuffer());
+        ByteCursor out = new ByteCursor();
         copy.encode(out);
         byte[] saved = out.toArray();
         return ShardImport.decode(new ByteCursor(new UnsafeBuffer(saved), 0, saved.length), SCOPE, group);

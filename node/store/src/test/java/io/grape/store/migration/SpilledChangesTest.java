@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SpilledChangesTest {
     @Test
     void pointThatChangesAgainIsReadByTheNextRound(@TempDir Path directory) {
-        try (var store = new MappedStore(PointStore.open(PointStoreConfig.of(directory, List.of(), 1L << 28)))) {
+        try (var store = new MappedStore(PointStore.create(PointStoreConfig.of(directory, List.of(), 1L << 28)))) {
             SpilledChanges.append(store, List.of(change(10, 1), change(11, 2), change(12, 3)));
             SpilledChanges.append(store, List.of(change(10, 9)));
 

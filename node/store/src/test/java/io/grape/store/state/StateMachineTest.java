@@ -61,8 +61,8 @@ class StateMachineTest {
                 log.add(correlation + ": " + code);
             }
         };
-        StoreFactory stores = (id, columns) ->
-                new MappedStore(PointStore.open(PointStoreConfig.of(directory.resolve(name + id), columns, 1L << 30)));
+        StoreFactory stores = (id, columns) -> new MappedStore(
+                PointStore.create(PointStoreConfig.of(directory.resolve(name + id), columns, 1L << 30)));
         return TestMachines.data(stores, recorder, 100, MAX_COLLECTIONS);
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StoreCeilingsTest {
     @Test
     void writesBeyondRowOrMappingLimitAreRejectedWithRemedy(@TempDir Path directory) {
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, List.of(), 1L << 30))) {
+        try (PointStore store = PointStore.create(PointStoreConfig.of(directory, List.of(), 1L << 30))) {
             store.put(new Row());
             store.publish();
             StoreCeilings fewRows = new StoreCeilings(10, Long.MAX_VALUE);

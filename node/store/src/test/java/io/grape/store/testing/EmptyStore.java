@@ -4,7 +4,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.search.StoreView;
 import java.util.List;
 
 /** An always-empty store that accepts deletes. */

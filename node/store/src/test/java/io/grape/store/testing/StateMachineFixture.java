@@ -45,7 +45,7 @@ public final class StateMachineFixture implements AutoCloseable {
             }
         };
         StoreFactory stores = (id, columns) -> newStore.apply(
-                PointStore.open(PointStoreConfig.of(directory.resolve("collection" + id), columns, 1L << 30)));
+                PointStore.create(PointStoreConfig.of(directory.resolve("collection" + id), columns, 1L << 30)));
         machine = TestMachines.data(stores, recorder, maxClients, 4);
     }
 

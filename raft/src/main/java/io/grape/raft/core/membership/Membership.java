@@ -1,9 +1,11 @@
 package io.grape.raft.core.membership;
 
 import io.grape.platform.HotPath;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * An immutable Raft configuration: the voters and learners of a group.
@@ -81,6 +83,21 @@ public final class Membership {
     /** Returns the configuration that follows this joint configuration, without the outgoing voters. */
     public Membership leaveJoint() {
         return new Membership(incoming, NO_NODES, learners, this::storageId);
+    }
+
+    /** Returns a new, mutable list of the incoming voters. */
+    public List<Integer> incomingVoters() {
+        return toList(incoming);
+    }
+
+    /** Returns a new, mutable list of the outgoing voters. */
+    public List<Integer> outgoingVoters() {
+        return toList(outgoing);
+    }
+
+    /** Returns a new, mutable list of the learners. */
+    public List<Integer> learners() {
+        return toList(learners);
     }
 
     /** Returns the number of incoming voters. */
@@ -186,6 +203,10 @@ public final class Membership {
 
     private static int[] toArray(List<Integer> nodes) {
         return nodes.stream().mapToInt(Integer::intValue).toArray();
+    }
+
+    private static List<Integer> toList(int[] nodes) {
+        return Arrays.stream(nodes).boxed().collect(Collectors.toCollection(ArrayList::new));
     }
 
     private static int[] sorted(int[] nodes) {

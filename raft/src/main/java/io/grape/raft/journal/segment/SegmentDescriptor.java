@@ -2,8 +2,8 @@ package io.grape.raft.journal.segment;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.grape.platform.Checksums;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +92,7 @@ public final class SegmentDescriptor {
                     .putInt(PIPELINE_ID_OFFSET, pipelineId)
                     .putLong(BASE_POSITION_OFFSET, basePosition())
                     .putLong(FIRST_ORDINAL_OFFSET, firstOrdinal);
-            return bytes.putInt(HEADER_CRC_OFFSET, crcOf(bytes));
+            return bytes.putInt(HEADER_CRC_OFFSET, Checksums.of(bytes.slice(0, HEADER_CRC_OFFSET)));
         }
     }
 
@@ -104,7 +104,8 @@ public final class SegmentDescriptor {
     public static @Nullable Header decode(ByteBuffer file) {
         ByteBuffer bytes = file.duplicate().order(LITTLE_ENDIAN);
         bytes.clear();
-        if (bytes.getLong(MAGIC_OFFSET) != MAGIC || bytes.getInt(HEADER_CRC_OFFSET) != crcOf(bytes)) {
+        if (bytes.getLong(MAGIC_OFFSET) != MAGIC
+                || bytes.getInt(HEADER_CRC_OFFSET) != Checksums.of(bytes.slice(0, HEADER_CRC_OFFSET))) {
             return null;
         }
         return new Header(
@@ -132,13 +133,5 @@ public final class SegmentDescriptor {
     /** Recovers the journal salt from the header of any live segment. */
     public static int journalSaltOf(Header header) {
         return header.salt() ^ saltOf(header.sequence(), 0);
-    }
-
-    private static int crcOf(ByteBuffer header) {
-        ByteBuffer covered = header.duplicate();
-        covered.limit(HEADER_CRC_OFFSET).position(0);
-        CRC32C crc = new CRC32C();
-        crc.update(covered);
-        return (int) crc.getValue();
     }
 }

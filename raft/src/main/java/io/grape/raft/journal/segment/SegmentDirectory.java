@@ -1,10 +1,11 @@
 package io.grape.raft.journal.segment;
 
-import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
 import io.grape.platform.file.FileOps;
 import io.grape.platform.file.JournalFile;
+import io.grape.raft.journal.record.FrameReader;
 import io.grape.raft.journal.segment.SegmentDescriptor.Header;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -68,15 +69,13 @@ public final class SegmentDirectory {
 
     /**
      * Opens every segment file.
-     *
-     * @param frames searches files that have no valid header for frames
      * @param repairHeaders whether to reconstruct a corrupt header from the segment's frames
      * @param hadSegments whether the journal is known not to be new, so that a file with a blank header may be in use
      * @throws FaultException DATA_CORRUPT if a header is corrupt and is not reconstructed, or a file has the wrong
      *     length
      * @throws GrapeException DATA_OWNED_BY_OTHER_NODE, DATA_FORMAT_UNSUPPORTED or INVALID_CONFIGURATION
      */
-    public void load(FrameFinder frames, boolean repairHeaders, boolean hadSegments) throws IOException {
+    public void load(boolean repairHeaders, boolean hadSegments) throws IOException {
         files.createDirectories(settings.directory());
         for (Path path : files.list(settings.directory(), SegmentDescriptor.FILE_SUFFIX)) {
             nextFileNumber = Math.max(nextFileNumber, numberOf(path) + 1);
@@ -86,7 +85,7 @@ public final class SegmentDirectory {
         if (hadSegments && live.isEmpty() && !headerless.isEmpty()) {
             throw corrupt(headerless.getFirst().path(), "has a corrupt header", null);
         }
-        checkHeaderless(frames, repairHeaders);
+        checkHeaderless(repairHeaders);
         live.sort(Comparator.comparingLong(liveSegment -> liveSegment.header().sequence()));
         for (int i = 1; i < live.size(); i++) {
             long sequence = live.get(i).header().sequence();
@@ -107,15 +106,6 @@ public final class SegmentDirectory {
         for (Segment segment : headerless) {
             segment.close();
         }
-    }
-
-    /** Searches for frames in a file that has no valid header. */
-    public interface FrameFinder {
-        /** Returns the offset of a frame with this salt, or -1. */
-        int find(Segment segment, int salt);
-
-        /** Returns the ordinal of the frame at the given offset. */
-        long ordinal(Segment segment, int salt, int offset);
     }
 
     private void open(Path path) throws IOException {
@@ -194,7 +184,7 @@ public final class SegmentDirectory {
      * Classifies files that have no valid header. A file with frames has a corrupt header; one without was never
      * completed.
      */
-    private void checkHeaderless(FrameFinder frames, boolean repairHeaders) throws IOException {
+    private void checkHeaderless(boolean repairHeaders) throws IOException {
         while (!headerless.isEmpty()) {
             Segment segment = headerless.getFirst();
             boolean blank = segment.unreadableEnd() == 0
@@ -202,7 +192,7 @@ public final class SegmentDirectory {
             if (live.isEmpty() && !blank) {
                 throw corrupt(segment.path(), "has a corrupt header", null);
             }
-            Header header = reconstructHeader(segment, frames);
+            Header header = reconstructHeader(segment);
             if (header != null) {
                 FaultException corruption = corrupt(
                         segment.path(),
@@ -228,11 +218,12 @@ public final class SegmentDirectory {
      * Reconstructs a header from the segment's frames, whose salt identifies a single sequence. Batches lost before
      * the first valid frame show up later as a gap in the ordinals. Returns null if no frame is found.
      */
-    private @Nullable Header reconstructHeader(Segment segment, FrameFinder frames) {
+    private @Nullable Header reconstructHeader(Segment segment) {
         for (long sequence : candidateSequences()) {
             int salt = SegmentDescriptor.saltOf(
                     sequence, SegmentDescriptor.journalSaltOf(live.getFirst().header()));
-            int frame = frames.find(segment, salt);
+            FrameReader frames = new FrameReader(segment.mapping(), segment.length(), salt);
+            int frame = frames.nextBatchHeader(SegmentDescriptor.HEADER_LENGTH);
             if (frame >= 0) {
                 return new Header(
                         SegmentDescriptor.FORMAT_VERSION,
@@ -241,7 +232,7 @@ public final class SegmentDirectory {
                         settings.segmentBytes(),
                         settings.nodeId(),
                         settings.pipelineId(),
-                        frames.ordinal(segment, salt, frame));
+                        frames.ordinal(frame));
             }
         }
         return null;

@@ -1,8 +1,8 @@
 package io.grape.raft.journal.segment;
 
-import io.grape.codecs.FaultException;
-import io.grape.codecs.FaultException.Severity;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.FaultException;
+import io.grape.common.FaultException.Severity;
 import io.grape.platform.file.FileOps;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.DestinationView;
 import io.grape.shards.migration.DestinationView.Verification;
+import io.grape.shards.migration.ImportProgress;
 import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.ShardOwnershipState;
-import java.util.List;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
@@ -20,8 +20,6 @@ import org.agrona.DirectBuffer;
  * <p>Confined to the apply thread.
  */
 final class DestinationShard {
-    private static final List<Verification> VERIFICATION_BY_CODE =
-            List.of(Verification.PENDING, Verification.EQUAL, Verification.DIFFERENT);
 
     private ShardOwnershipState ownership;
     private int rounds;
@@ -42,15 +40,11 @@ final class DestinationShard {
     }
 
     DestinationView view() {
-        return new DestinationView(ownership, rounds, lastRoundRows, verification);
+        return new DestinationView(ownership, rounds, lastRoundRows, verification, ImportProgress.NONE);
     }
 
-    long attempt() {
-        return attempt;
-    }
-
-    int nextSequence() {
-        return nextSequence;
+    ChunkCursor cursor() {
+        return new ChunkCursor(ownership.stagedIndex(), attempt, nextSequence);
     }
 
     ChunkResult validate(ChunkHeader chunk, MigrationGuards guards) {
@@ -146,14 +140,14 @@ final class DestinationShard {
     }
 
     boolean open(long migrationId, boolean sourceReleased, MigrationGuards guards) {
-        ShardOwnershipState next = ownership.open(migrationId, sourceReleased, guards);
-        boolean applies = !next.equals(ownership);
-        ownership = next;
-        return applies;
+        return transitionTo(ownership.open(migrationId, sourceReleased, guards));
     }
 
     boolean abort(long migrationId, MigrationGuards guards) {
-        ShardOwnershipState next = ownership.abort(migrationId, guards);
+        return transitionTo(ownership.abort(migrationId, guards));
+    }
+
+    private boolean transitionTo(ShardOwnershipState next) {
         boolean applies = !next.equals(ownership);
         ownership = next;
         return applies;
@@ -167,7 +161,7 @@ final class DestinationShard {
                 .putLong(attempt)
                 .putInt(nextSequence)
                 .putLong(roundRows)
-                .putInt(VERIFICATION_BY_CODE.indexOf(verification));
+                .putInt(Verification.BY_CODE.indexOf(verification));
         digest.encode(out);
     }
 
@@ -179,7 +173,7 @@ final class DestinationShard {
         shard.attempt = in.getLong();
         shard.nextSequence = in.getInt();
         shard.roundRows = in.getLong();
-        shard.verification = VERIFICATION_BY_CODE.get(in.getIntBelow(VERIFICATION_BY_CODE.size()));
+        shard.verification = Verification.BY_CODE.get(in.getIntBelow(Verification.BY_CODE.size()));
         shard.digest = ContentDigest.decode(in);
         return shard;
     }

@@ -4,6 +4,8 @@ import io.grape.platform.HotPath;
 import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.DestinationView;
+import io.grape.shards.migration.DestinationView.Verification;
+import io.grape.shards.migration.ImportProgress;
 import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.ShardOwnershipState;
 import io.grape.shards.migration.SourceView;
@@ -15,7 +17,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Hashing;
 
 /**
@@ -37,12 +38,11 @@ import org.agrona.collections.Hashing;
  * progress: int rounds, long lastRoundRows, long roundEndIndex, long attempt, int nextSequence, long roundRows
  * </pre>
  *
- * <p>Confined to the apply thread, except for {@link #access}, {@link #movedTo} and {@link #changesAfter},
+ * <p>Confined to the apply thread, except for {@link #access} and {@link #changesAfter},
  * which are thread-safe and reflect the last applied command.
  */
 public final class GroupShards {
     private static final int VERSION = 1;
-    private static final int MIGRATION_STATE_BYTES = 128;
     private static final byte OWNED = 0;
     private static final byte SEALED = 1;
     private static final byte NOT_OWNED = 2;
@@ -52,12 +52,11 @@ public final class GroupShards {
     private final int maxHeapChanges;
     private final boolean[] owned;
     private final long[] closedThrough;
+    private final int[] movedTo;
     private final ConcurrentSkipListMap<Integer, SourceShard> sources = new ConcurrentSkipListMap<>();
     private final TreeMap<Integer, DestinationShard> destinations = new TreeMap<>();
     /** Copy-on-write, so that other threads read a consistent snapshot. */
     private volatile byte[] access;
-
-    private volatile int[] movedTo;
 
     /**
      * Creates the state of a group that owns no shards.
@@ -92,11 +91,6 @@ public final class GroupShards {
         return code == OWNED ? ShardAccess.OWNED : code == SEALED ? ShardAccess.SEALED : ShardAccess.NOT_OWNED;
     }
 
-    /** Returns the group that a shard last migrated to, or -1. This is only a routing hint. Thread-safe. */
-    public int movedTo(int shard) {
-        return movedTo[shard];
-    }
-
     /** Returns whether any shard is being exported, in which case writes must call {@link #recordChange}. */
     @HotPath
     public boolean isExporting() {
@@ -127,7 +121,7 @@ public final class GroupShards {
         DestinationShard destination = destinations.get(shard);
         return destination != null
                 ? destination.view()
-                : new DestinationView(ownership(shard), 0, 0, DestinationView.Verification.PENDING);
+                : new DestinationView(ownership(shard), 0, 0, Verification.PENDING, ImportProgress.NONE);
     }
 
     /** Step 2: the source starts tracking changes to the shard. */
@@ -177,9 +171,7 @@ public final class GroupShards {
             return false;
         }
         source.discardChanges(staging);
-        int[] newOwners = movedTo.clone();
-        newOwners[shard] = newOwner;
-        movedTo = newOwners;
+        movedTo[shard] = newOwner;
         return updateOwnership(shard, source.ownership());
     }
 
@@ -228,33 +220,22 @@ public final class GroupShards {
     /** Returns the copy position of an incoming shard, or a zero cursor if there is no import. */
     public ChunkCursor cursor(int shard) {
         DestinationShard destination = destinations.get(shard);
-        return destination == null
-                ? new ChunkCursor(0, 0, 0)
-                : new ChunkCursor(
-                        destination.ownership().stagedIndex(), destination.attempt(), destination.nextSequence());
+        return destination == null ? new ChunkCursor(0, 0, 0) : destination.cursor();
     }
 
     /** Step 6: the destination compares its staged index, row count and digest with the sealed source. */
-    public DestinationView.Verification verify(
-            int shard, long migrationId, long sealedIndex, ContentDigest sealedDigest) {
+    public Verification verify(int shard, long migrationId, long sealedIndex, ContentDigest sealedDigest) {
         DestinationShard destination = destinations.get(shard);
         if (destination == null || destination.ownership().staging() != migrationId) {
-            return DestinationView.Verification.PENDING;
+            return Verification.PENDING;
         }
         return destination.verify(
                 migrationId, sealedIndex, sealedDigest, () -> staging.digest(shard, migrationId), guards);
     }
 
     /**
-     * Step 9: the destination takes ownership once the migration has committed. Writes stay blocked until
-     * {@link #open}.
-     */
-    public boolean takeOwnership(int shard, long migrationId, boolean migrationCommitted) {
-        return !takeOwnership(Map.of(shard, migrationId), migrationCommitted).isEmpty();
-    }
-
-    /**
-     * Takes ownership of several shards and verifies their published rows in one batch.
+     * Step 9: the destination takes ownership of shards whose migrations have committed, and verifies their published
+     * rows in one batch. Writes stay blocked until {@link #open}.
      *
      * @param migrationIds migration id by shard
      * @return the shards acquired
@@ -374,7 +355,7 @@ public final class GroupShards {
     public int hash(int shard) {
         long hash = (Hashing.hash(closedThrough[shard]) * 31L + movedTo[shard]) * 2 + (owned[shard] ? 1 : 0);
         if (!isIdle(shard)) {
-            ByteCursor migrationState = new ByteCursor(new ExpandableArrayBuffer(MIGRATION_STATE_BYTES));
+            ByteCursor migrationState = new ByteCursor();
             SourceShard source = sources.get(shard);
             DestinationShard destination = destinations.get(shard);
             if (source != null) {
@@ -390,11 +371,10 @@ public final class GroupShards {
 
     /** Serializes the state deterministically. */
     public byte[] encode() {
-        ByteCursor out = new ByteCursor(new ExpandableArrayBuffer(64 + owned.length * 16));
+        ByteCursor out = new ByteCursor();
         out.putInt(VERSION).putInt(owned.length);
-        int[] newOwners = movedTo;
         for (int shard = 0; shard < owned.length; shard++) {
-            out.putLong(closedThrough[shard]).putInt(owned[shard] ? 1 : 0).putInt(newOwners[shard]);
+            out.putLong(closedThrough[shard]).putInt(owned[shard] ? 1 : 0).putInt(movedTo[shard]);
         }
         out.putInt(sources.size());
         sources.forEach((shard, source) -> source.encode(out.putInt(shard), true));
@@ -417,11 +397,10 @@ public final class GroupShards {
             throw new IllegalArgumentException(
                     "saved state has " + count + " shards, but the cluster has " + owned.length);
         }
-        int[] newOwners = new int[count];
         for (int shard = 0; shard < count; shard++) {
             closedThrough[shard] = in.getLong();
             owned[shard] = in.getInt() != 0;
-            newOwners[shard] = in.getInt();
+            movedTo[shard] = in.getInt();
         }
         sources.clear();
         for (int remaining = in.getCount(Integer.BYTES); remaining > 0; remaining--) {
@@ -431,7 +410,6 @@ public final class GroupShards {
         for (int remaining = in.getCount(Integer.BYTES); remaining > 0; remaining--) {
             destinations.put(in.getIntBelow(count), DestinationShard.decode(in));
         }
-        movedTo = newOwners;
         for (int shard = 0; shard < count; shard++) {
             publishAccess(shard);
         }

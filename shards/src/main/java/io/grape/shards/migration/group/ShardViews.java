@@ -8,9 +8,7 @@ import io.grape.shards.migration.ImportProgress;
 import io.grape.shards.migration.ShardOwnershipState;
 import io.grape.shards.migration.SourceView;
 import java.nio.ByteOrder;
-import java.util.List;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 
 /**
  * Immutable snapshot of a group's migration state for one shard, for coordinators on other threads or nodes.
@@ -42,8 +40,6 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
 
     private static final int VERSION = 4;
     private static final int VERIFICATION_OFFSET = 148;
-    private static final List<Verification> VERIFICATION_BY_CODE =
-            List.of(Verification.PENDING, Verification.EQUAL, Verification.DIFFERENT);
 
     /** Returns these views with another state of the import in place. */
     public ShardViews with(ImportProgress progress) {
@@ -59,14 +55,14 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
     /** Serializes the views deterministically. */
     public byte[] encode() {
         ImportProgress progress = destination.progress();
-        ByteCursor out = new ByteCursor(new ExpandableArrayBuffer(ENCODED_BYTES)).putInt(VERSION);
+        ByteCursor out = new ByteCursor().putInt(VERSION);
         source.ownership().encode(out);
         source.sealedDigest().encode(out);
         out.putInt(source.isPurgePending() ? 1 : 0);
         destination.ownership().encode(out);
         out.putInt(destination.rounds())
                 .putLong(destination.lastRoundRows())
-                .putInt(VERIFICATION_BY_CODE.indexOf(destination.verification()))
+                .putInt(Verification.BY_CODE.indexOf(destination.verification()))
                 .putLong(cursor.stagedIndex())
                 .putLong(cursor.attempt())
                 .putInt(cursor.nextSequence())
@@ -82,7 +78,7 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
             return false;
         }
         int verification = buffer.getInt(offset + VERIFICATION_OFFSET, ByteOrder.LITTLE_ENDIAN);
-        return verification >= 0 && verification < VERIFICATION_BY_CODE.size();
+        return verification >= 0 && verification < Verification.BY_CODE.size();
     }
 
     /**
@@ -94,12 +90,13 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
         ByteCursor in = new ByteCursor(buffer, offset, length);
         in.requireVersion(VERSION, "shard views");
         SourceView source = new SourceView(ShardOwnershipState.decode(in), ContentDigest.decode(in), in.getInt() != 0);
-        DestinationView destination = new DestinationView(
-                ShardOwnershipState.decode(in),
-                in.getInt(),
-                in.getLong(),
-                VERIFICATION_BY_CODE.get(in.getIntBelow(VERIFICATION_BY_CODE.size())));
-        var views = new ShardViews(source, destination, new ChunkCursor(in.getLong(), in.getLong(), in.getInt()));
-        return views.with(new ImportProgress(in.getInt() != 0, in.getInt() != 0, in.getLong()));
+        ShardOwnershipState ownership = ShardOwnershipState.decode(in);
+        int rounds = in.getInt();
+        long lastRoundRows = in.getLong();
+        Verification verification = Verification.BY_CODE.get(in.getIntBelow(Verification.BY_CODE.size()));
+        var cursor = new ChunkCursor(in.getLong(), in.getLong(), in.getInt());
+        var progress = new ImportProgress(in.getInt() != 0, in.getInt() != 0, in.getLong());
+        return new ShardViews(
+                source, new DestinationView(ownership, rounds, lastRoundRows, verification, progress), cursor);
     }
 }

@@ -109,27 +109,26 @@ final class SourceShard {
     }
 
     boolean seal(long migrationId, long index, ContentDigest digest) {
-        ShardOwnershipState next = ownership.seal(migrationId, index);
-        boolean applies = !next.equals(ownership);
+        boolean applies = transitionTo(ownership.seal(migrationId, index));
         if (applies) {
-            ownership = next;
             sealedDigest = digest;
         }
         return applies;
     }
 
     boolean drop(long migrationId, MigrationGuards guards) {
-        ShardOwnershipState next = ownership.drop(migrationId, guards);
-        boolean applies = !next.equals(ownership);
+        boolean applies = transitionTo(ownership.drop(migrationId, guards));
         if (applies) {
-            ownership = next;
             purgePending = true;
         }
         return applies;
     }
 
     boolean unseal(long migrationId, boolean migrationAborted, MigrationGuards guards) {
-        ShardOwnershipState next = ownership.unseal(migrationId, migrationAborted, guards);
+        return transitionTo(ownership.unseal(migrationId, migrationAborted, guards));
+    }
+
+    private boolean transitionTo(ShardOwnershipState next) {
         boolean applies = !next.equals(ownership);
         ownership = next;
         return applies;

@@ -15,7 +15,6 @@ import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.ring.ConsistentHashRing;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -30,7 +29,7 @@ class MigrationDataLossTest {
     private final StubStagingArea destinationStaging = new StubStagingArea();
     private final GroupShards source = new GroupShards(8, 100, sourceStaging, MigrationGuards.ALL);
     private final GroupShards destination = new GroupShards(8, 100, destinationStaging, MigrationGuards.ALL);
-    private final MigrationTable migrations = new MigrationTable();
+    private final MigrationTable migrations = new MigrationTable(MigrationGuards.ALL);
     private ShardTable table = new ShardTable(
             1,
             new short[8],
@@ -70,7 +69,7 @@ class MigrationDataLossTest {
         migrations.ready(SHARD, 1);
         table = migrations.commit(table, SHARD, 1);
         destinationStaging.published = new ContentDigest(1, 2, 3);
-        assertThat(destination.takeOwnership(SHARD, 1, true)).isTrue();
+        assertThat(destination.takeOwnership(Map.of(SHARD, 1L), true)).containsExactly(SHARD);
         assertThat(source.drop(SHARD, 1, 1)).isTrue();
 
         assertThat(nextStep())
@@ -143,11 +142,12 @@ class MigrationDataLossTest {
         assertThat(source.onTimeout(SHARD, 1)).isFalse();
         assertThat(source.access(SHARD)).isEqualTo(ShardAccess.SEALED);
         destination.verify(SHARD, 1, 10, ContentDigest.EMPTY);
-        assertThat(destination.takeOwnership(SHARD, 1, false)).isFalse();
-        assertThat(destination.takeOwnership(SHARD, 1, true)).isTrue();
+        assertThat(destination.takeOwnership(Map.of(SHARD, 1L), false)).isEmpty();
+        assertThat(destination.takeOwnership(Map.of(SHARD, 1L), true)).containsExactly(SHARD);
         source.drop(SHARD, 1, 1);
         assertThat(source.access(SHARD)).isEqualTo(ShardAccess.NOT_OWNED);
-        assertThat(source.movedTo(SHARD)).isEqualTo(1);
+        int movedToOffset = 8 + 16 * SHARD + 12;
+        assertThat(new UnsafeBuffer(source.encode()).getInt(movedToOffset)).isEqualTo(1);
         assertThat(destination.access(SHARD)).isEqualTo(ShardAccess.SEALED);
         assertThat(destination.open(SHARD, 1, false)).isFalse();
         assertThat(destination.open(SHARD, 1, true)).isTrue();
@@ -200,7 +200,7 @@ class MigrationDataLossTest {
 
     private MigrationStep nextStep() {
         return MigrationCoordinator.next(
-                Objects.requireNonNull(migrations.get(SHARD)),
+                migrations.all().getFirst(),
                 source.source(SHARD),
                 destination.destination(SHARD),
                 MigrationLimits.DEFAULT,

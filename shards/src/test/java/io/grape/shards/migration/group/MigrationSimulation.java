@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Seeded simulation of two data groups, the metadata group, clients, chunk senders and any number of coordinators.
@@ -25,7 +26,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class MigrationSimulation {
     private static final int SHARD = 0;
     private static final int POINTS = 4;
-    private static final MigrationLimits LIMITS = new MigrationLimits(1, 4, 3);
+    private static final MigrationLimits LIMITS = new MigrationLimits(
+            1, 4, 3, MigrationLimits.DEFAULT.chunkBytes(), MigrationLimits.DEFAULT.maxHeapChanges());
 
     private final SplittableRandom random;
     private final MigrationGuards guards;
@@ -133,7 +135,7 @@ final class MigrationSimulation {
     }
 
     private void pollState() {
-        MigrationTable.Entry entry = migrations.get(SHARD);
+        MigrationTable.Entry entry = latestMigration();
         if (entry != null) {
             observations.add(observe(entry));
         } else if (random.nextBoolean()) {
@@ -205,9 +207,13 @@ final class MigrationSimulation {
         table = next;
     }
 
+    private MigrationTable.@Nullable Entry latestMigration() {
+        return migrations.all().stream().findFirst().orElse(null);
+    }
+
     private void takeOwnership(int to, long id, boolean committed) {
         stores[to].index = ++lastIndex[to];
-        groups[to].takeOwnership(SHARD, id, committed);
+        groups[to].takeOwnership(Map.of(SHARD, id), committed);
     }
 
     private void purge(int from, long id) {
@@ -221,7 +227,7 @@ final class MigrationSimulation {
      * for writes.
      */
     private void injectPrematureCommand() {
-        MigrationTable.Entry entry = migrations.get(SHARD);
+        MigrationTable.Entry entry = latestMigration();
         if (entry != null) {
             long id = entry.migration().migrationId();
             int from = entry.migration().source();
@@ -330,7 +336,7 @@ final class MigrationSimulation {
     /** Drives the migration to completion with a new coordinator and no faults. */
     void complete() {
         for (int i = 0; i < 200; i++) {
-            MigrationTable.Entry entry = migrations.get(SHARD);
+            MigrationTable.Entry entry = latestMigration();
             if (entry == null || entry.isFinished()) {
                 return;
             }
@@ -347,7 +353,7 @@ final class MigrationSimulation {
                 messages.get(messages.size() - 1).run();
             }
         }
-        throw new IllegalStateException("not finished after 200 steps: " + observe(migrations.get(SHARD)));
+        throw new IllegalStateException("not finished after 200 steps: " + observe(latestMigration()));
     }
 
     /** Returns a description of a violated safety invariant, or an empty string. */

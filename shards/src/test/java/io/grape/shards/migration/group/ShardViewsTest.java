@@ -72,8 +72,8 @@ class ShardViewsTest {
                 new ContentDigest(random.nextLong(), random.nextLong(), random.nextLong()),
                 random.nextBoolean());
         Verification verification = Verification.values()[random.nextInt(3)];
-        DestinationView destination =
-                new DestinationView(randomOwnership(random), random.nextInt(), random.nextLong(), verification);
+        DestinationView destination = new DestinationView(
+                randomOwnership(random), random.nextInt(), random.nextLong(), verification, ImportProgress.NONE);
         return new ShardViews(
                 source, destination, new ChunkCursor(random.nextLong(), random.nextLong(), random.nextInt()));
     }

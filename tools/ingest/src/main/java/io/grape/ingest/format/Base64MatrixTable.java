@@ -39,7 +39,7 @@ final class Base64MatrixTable implements Table {
 
     /** Returns null if the file, which starts with an object, has another layout. */
     static @Nullable Table tryOpen(OpenFile file) throws IOException {
-        JsonParser probe = parserAt(file, 0);
+        JsonParser probe = file.jsonAt(0);
         List<String> unread = new ArrayList<>();
         long dimension = 0;
         long rowCount = 0;
@@ -67,20 +67,13 @@ final class Base64MatrixTable implements Table {
             return null;
         }
         // Jackson counts modulo 2^32.
-        int bytes = parserAt(file, matrixOffset).readBinaryValue(OutputStream.nullOutputStream());
+        int bytes = file.jsonAt(matrixOffset).readBinaryValue(OutputStream.nullOutputStream());
         if (dimension > Vector.MAX_DIMENSION || bytes != (int) (rowCount * dimension * Float.BYTES)) {
             throw file.corrupt("'matrix' does not hold " + dimension + " float32 components for each of the " + rowCount
                     + " rows of 'data'");
         }
         InputStream matrix = Base64.getMimeDecoder().wrap(new StringContent(file.textAt(matrixOffset + 1)));
-        return new Base64MatrixTable(
-                parserAt(file, rowsOffset), matrix, rowCount, (int) dimension * Float.BYTES, unread);
-    }
-
-    private static JsonParser parserAt(OpenFile file, long offset) throws IOException {
-        JsonParser parser = file.own(JsonValues.JSON.createParser(file.textAt(offset)));
-        parser.nextToken();
-        return parser;
+        return new Base64MatrixTable(file.jsonAt(rowsOffset), matrix, rowCount, (int) dimension * Float.BYTES, unread);
     }
 
     @Override

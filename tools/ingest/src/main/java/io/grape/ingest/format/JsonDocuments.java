@@ -18,11 +18,10 @@ final class JsonDocuments {
     }
 
     private static Table find(OpenFile file, ReadOptions options) throws IOException {
-        JsonParser probe = parser(file);
-        JsonToken first = probe.nextToken();
+        JsonParser probe = file.jsonAt(0);
+        JsonToken first = probe.currentToken();
         if (first == JsonToken.START_ARRAY && !probe.nextToken().isScalarValue()) {
-            JsonParser parser = parser(file);
-            parser.nextToken();
+            JsonParser parser = file.jsonAt(0);
             return () -> {
                 if (parser.nextToken() != JsonToken.END_ARRAY) {
                     return JsonValues.row(JsonValues.read(parser));
@@ -50,14 +49,10 @@ final class JsonDocuments {
             throw file.unsupported(
                     "found no rows in an object of " + root.bytes() + " bytes; save them as an array or as JSON Lines");
         }
-        JsonParser parser = parser(file);
+        JsonParser parser = file.own(JsonValues.JSON.createParser(file.text()));
         return isOneLine
                 ? new JsonLinesTable(file)
                 : () -> parser.nextToken() == null ? null : JsonValues.row(JsonValues.read(parser));
-    }
-
-    private static JsonParser parser(OpenFile file) throws IOException {
-        return file.own(JsonValues.JSON.createParser(file.text()));
     }
 
     private static boolean isRow(JsonOutline root) {

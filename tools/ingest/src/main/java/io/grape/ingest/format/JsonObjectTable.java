@@ -58,12 +58,12 @@ final class JsonObjectTable implements Table {
         if (node.location().equals("columns")
                 && rows.location().equals("data")
                 && !holdsRecords(rows)
-                && JsonValues.read(seek(node)) instanceof List<?> names) {
+                && JsonValues.read(file.jsonAt(node.offset())) instanceof List<?> names) {
             // The split orientation of pandas.
             cellNames = names;
         } else if (node.path().equals(rows.path())
                 || (depth == rows.path().size() && node.isParallelTo(rows) && !holdsRecords(node))) {
-            sources.add(new Source(holdsRecords(node) ? "" : node.name(), seek(node)));
+            sources.add(new Source(holdsRecords(node) ? "" : node.name(), file.jsonAt(node.offset())));
         } else if (node.path().equals(rows.path().subList(0, depth))) {
             for (JsonOutline child : node.children()) {
                 collect(child);
@@ -88,12 +88,6 @@ final class JsonObjectTable implements Table {
     private boolean holdsRecords(JsonOutline node) {
         return node.children().stream().anyMatch(child -> child.isObject() && child.hasVector())
                 && rows.children().stream().anyMatch(JsonOutline::isObject);
-    }
-
-    private JsonParser seek(JsonOutline node) throws IOException {
-        JsonParser parser = file.own(JsonValues.JSON.createParser(file.textAt(node.offset())));
-        parser.nextToken();
-        return parser;
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.HexFormat;
 import java.util.zip.GZIPInputStream;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.exc.StreamConstraintsException;
 
 /** A file being read. Owns the streams and library objects that its reader opens. Not thread-safe. */
@@ -72,6 +73,13 @@ final class OpenFile implements AutoCloseable {
         InputStream in = text();
         in.skipNBytes(offset);
         return in;
+    }
+
+    /** Returns a parser at the first token after an offset in the {@link #text}. */
+    JsonParser jsonAt(long offset) throws IOException {
+        JsonParser parser = own(JsonValues.JSON.createParser(textAt(offset)));
+        parser.nextToken();
+        return parser;
     }
 
     private static boolean startsWith(InputStream in, String hex) throws IOException {

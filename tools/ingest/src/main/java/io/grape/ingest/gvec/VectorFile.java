@@ -3,6 +3,7 @@ package io.grape.ingest.gvec;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Vector;
+import io.grape.platform.Checksums;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -14,7 +15,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.zip.CRC32C;
+import java.util.Objects;
 
 /**
  * Memory-mapped reader for {@code .gvec} files of labelled vectors.
@@ -64,18 +65,44 @@ public final class VectorFile implements AutoCloseable {
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
+    private final Path path;
     private final Arena arena;
     private final MemorySegment file;
     private final VectorEncoding encoding;
     private final int dimension;
     private final String[] labels;
 
-    private VectorFile(Arena arena, MemorySegment file, VectorEncoding encoding, int dimension, String[] labels) {
+    /** Validates a mapped file, checking each field before it is used. */
+    private VectorFile(Path path, Arena arena, MemorySegment file) {
+        this.path = path;
         this.arena = arena;
         this.file = file;
-        this.encoding = encoding;
-        this.dimension = dimension;
-        this.labels = labels;
+        require("magic", MAGIC, file.get(LONG, 0));
+        int version = file.get(INT, FORMAT_VERSION_OFFSET);
+        if (version > FORMAT_VERSION) {
+            throw new GrapeException(
+                    ErrorCode.DATA_FORMAT_UNSUPPORTED,
+                    path + ": unsupported format version " + version + "; the latest supported version is "
+                            + FORMAT_VERSION);
+        }
+        require("formatVersion", FORMAT_VERSION, version);
+        long crcOffset = file.byteSize() - CRC_LENGTH;
+        require("fileLength", file.byteSize(), file.get(LONG, FILE_LENGTH_OFFSET));
+        require("crc", Checksums.of(file.asSlice(0, crcOffset).asByteBuffer()), file.get(INT, crcOffset));
+
+        VectorEncoding declared = VectorEncoding.ofCode(file.get(INT, ENCODING_OFFSET));
+        if (declared == null) {
+            throw corrupt(path, "encoding", "0 to 2", file.get(INT, ENCODING_OFFSET));
+        }
+        encoding = declared;
+        int count = readInRange("count", COUNT_OFFSET, Integer.MAX_VALUE);
+        dimension = readInRange("dimension", DIMENSION_OFFSET, Vector.MAX_DIMENSION);
+        long labelsOffset = HEADER_LENGTH + (long) count * encoding.rowLengthBytes(dimension);
+        require("labelsOffset", labelsOffset, file.get(LONG, LABELS_OFFSET_OFFSET));
+        if (labelsOffset + count > crcOffset) {
+            throw corrupt(path, "count", "consistent with the file size", count);
+        }
+        labels = readLabels(labelsOffset, crcOffset, count);
     }
 
     /**
@@ -94,7 +121,7 @@ public final class VectorFile implements AutoCloseable {
                 throw corrupt(path, "length", HEADER_LENGTH + CRC_LENGTH + " bytes to 2 GiB", length);
             }
             MemorySegment file = channel.map(FileChannel.MapMode.READ_ONLY, 0, length, arena);
-            return new Validator(path, file).open(arena);
+            return new VectorFile(path, arena, file);
         } catch (IOException | RuntimeException failure) {
             arena.close();
             throw failure;
@@ -126,9 +153,7 @@ public final class VectorFile implements AutoCloseable {
         if (target.length != dimension) {
             throw new IllegalArgumentException("target has " + target.length + " dimensions, expected " + dimension);
         }
-        if (row < 0 || row >= labels.length) {
-            throw new IndexOutOfBoundsException("row " + row + " of " + labels.length);
-        }
+        Objects.checkIndex(row, labels.length);
         encoding.decode(file, HEADER_LENGTH + (long) row * encoding.rowLengthBytes(dimension), target);
     }
 
@@ -144,77 +169,40 @@ public final class VectorFile implements AutoCloseable {
                 path + ": corrupt vector file: " + field + " should be " + expected + " but is " + actual);
     }
 
-    /** Validates a mapped file, checking each field before it is used. */
-    private record Validator(Path path, MemorySegment file) {
-        VectorFile open(Arena arena) {
-            require("magic", MAGIC, file.get(LONG, 0));
-            int version = file.get(INT, FORMAT_VERSION_OFFSET);
-            if (version > FORMAT_VERSION) {
-                throw new GrapeException(
-                        ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                        path + ": unsupported format version " + version + "; the latest supported version is "
-                                + FORMAT_VERSION);
-            }
-            require("formatVersion", FORMAT_VERSION, version);
-            long crcOffset = file.byteSize() - CRC_LENGTH;
-            require("fileLength", file.byteSize(), file.get(LONG, FILE_LENGTH_OFFSET));
-            require("crc", crc(crcOffset), file.get(INT, crcOffset));
-
-            VectorEncoding encoding = VectorEncoding.ofCode(file.get(INT, ENCODING_OFFSET));
-            if (encoding == null) {
-                throw corrupt(path, "encoding", "0 to 2", file.get(INT, ENCODING_OFFSET));
-            }
-            int count = readInRange("count", COUNT_OFFSET, Integer.MAX_VALUE);
-            int dimension = readInRange("dimension", DIMENSION_OFFSET, Vector.MAX_DIMENSION);
-            long labelsOffset = HEADER_LENGTH + (long) count * encoding.rowLengthBytes(dimension);
-            require("labelsOffset", labelsOffset, file.get(LONG, LABELS_OFFSET_OFFSET));
-            if (labelsOffset + count > crcOffset) {
-                throw corrupt(path, "count", "consistent with the file size", count);
-            }
-            return new VectorFile(arena, file, encoding, dimension, labels(labelsOffset, crcOffset, count));
+    private void require(String field, long expected, long actual) {
+        if (expected != actual) {
+            throw corrupt(path, field, expected, actual);
         }
+    }
 
-        private void require(String field, long expected, long actual) {
-            if (expected != actual) {
-                throw corrupt(path, field, expected, actual);
-            }
+    private int readInRange(String field, int offset, int max) {
+        int value = file.get(INT, offset);
+        if (value < 1 || value > max) {
+            throw corrupt(path, field, "1 to " + max, value);
         }
+        return value;
+    }
 
-        private int readInRange(String field, int offset, int max) {
-            int value = file.get(INT, offset);
-            if (value < 1 || value > max) {
-                throw corrupt(path, field, "1 to " + max, value);
+    private String[] readLabels(long start, long end, int count) {
+        String[] result = new String[count];
+        long offset = start;
+        for (int i = 0; i < count; i++) {
+            int length = offset < end ? file.get(ValueLayout.JAVA_BYTE, offset) & 0xFF : 0;
+            if (offset + 1 + length > end) {
+                throw corrupt(path, "label " + i, "before offset " + end, offset + 1 + length);
             }
-            return value;
+            result[i] = decodeLabel(file.asSlice(offset + 1, length).asByteBuffer(), i);
+            offset += 1 + length;
         }
+        require("end of the labels", end, offset);
+        return result;
+    }
 
-        private int crc(long length) {
-            CRC32C crc = new CRC32C();
-            crc.update(file.asSlice(0, length).asByteBuffer());
-            return (int) crc.getValue();
-        }
-
-        private String[] labels(long start, long end, int count) {
-            String[] labels = new String[count];
-            long offset = start;
-            for (int i = 0; i < count; i++) {
-                int length = offset < end ? file.get(ValueLayout.JAVA_BYTE, offset) & 0xFF : 0;
-                if (offset + 1 + length > end) {
-                    throw corrupt(path, "label " + i, "before offset " + end, offset + 1 + length);
-                }
-                labels[i] = decodeLabel(file.asSlice(offset + 1, length).asByteBuffer(), i);
-                offset += 1 + length;
-            }
-            require("end of the labels", end, offset);
-            return labels;
-        }
-
-        private String decodeLabel(ByteBuffer bytes, int row) {
-            try {
-                return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
-            } catch (CharacterCodingException malformed) {
-                throw new GrapeException(ErrorCode.DATA_CORRUPT, path + ": label " + row + " is not UTF-8", malformed);
-            }
+    private String decodeLabel(ByteBuffer bytes, int row) {
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
+        } catch (CharacterCodingException malformed) {
+            throw new GrapeException(ErrorCode.DATA_CORRUPT, path + ": label " + row + " is not UTF-8", malformed);
         }
     }
 }

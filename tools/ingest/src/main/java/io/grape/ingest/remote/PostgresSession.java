@@ -20,7 +20,7 @@ import java.util.Properties;
 import org.agrona.CloseHelper;
 
 /** A connection to PostgreSQL, with one read-only transaction in which each statement sees the latest data. Not thread-safe. */
-final class PostgresSession implements AutoCloseable {
+record PostgresSession(String location, Connection connection) implements AutoCloseable {
     /** Like pg_dump, fails instead of skipping the rows that a security policy hides. */
     private static final String SETTINGS = """
             SET TRANSACTION ISOLATION LEVEL READ COMMITTED, READ ONLY;
@@ -31,17 +31,9 @@ final class PostgresSession implements AutoCloseable {
             SET LOCAL TIME ZONE 'UTC'
             """;
 
-    private final String location;
-    private final Connection connection;
-
     /** Converts the current row of a result. */
     interface Mapper<T> {
         T map(ResultSet row) throws SQLException;
-    }
-
-    private PostgresSession(String location, Connection connection) {
-        this.location = location;
-        this.connection = connection;
     }
 
     static PostgresSession connect(URI url, String password) {
@@ -100,10 +92,6 @@ final class PostgresSession implements AutoCloseable {
 
     private static String unescape(String text) {
         return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
-    }
-
-    String location() {
-        return location;
     }
 
     /** Runs a query whose rows are fetched on demand. Closing the result or the session releases it. */

@@ -1,5 +1,6 @@
 package io.grape.ingest.remote;
 
+import io.grape.client.Retries;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
@@ -12,9 +13,9 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.JsonNode;
@@ -72,22 +73,27 @@ final class QdrantRest {
 
     private Input send(String path, @Nullable JsonNode body) {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
-        for (long delayMs = FIRST_DELAY_MS; ; delayMs = Math.min(2 * delayMs, MAX_DELAY_MS)) {
-            try {
-                return exchange(path, body);
-            } catch (IOException failure) {
-                // A wrong address is reported at once.
-                if (!hasResponded
-                        || System.nanoTime() - deadlineNs > 0
-                        || Thread.currentThread().isInterrupted()) {
-                    throw new GrapeException(
-                            ErrorCode.IO_FAILURE,
-                            "cannot read " + base + path + ": " + failure.getMessage()
-                                    + "; check that the source is running, and that this is its REST port",
-                            failure);
-                }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(delayMs));
-            }
+        return Retries.DEFAULT.repeat(() -> sendOnce(path, body), (failure, attempt) -> {
+            // A wrong address is reported at once.
+            boolean isRepeated = failure.code() == ErrorCode.IO_FAILURE
+                    && failure.getCause() instanceof IOException
+                    && hasResponded
+                    && System.nanoTime() - deadlineNs <= 0
+                    && !Thread.currentThread().isInterrupted();
+            // The deadline ends the attempts long before the shift overflows.
+            return isRepeated ? Duration.ofMillis(Math.min(FIRST_DELAY_MS << (attempt - 1), MAX_DELAY_MS)) : null;
+        });
+    }
+
+    private Input sendOnce(String path, @Nullable JsonNode body) {
+        try {
+            return exchange(path, body);
+        } catch (IOException failure) {
+            throw new GrapeException(
+                    ErrorCode.IO_FAILURE,
+                    "cannot read " + base + path + ": " + failure.getMessage()
+                            + "; check that the source is running, and that this is its REST port",
+                    failure);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.grape.cli.demo.cluster;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.grape.cli.demo.cluster;
 
 import io.grape.client.ClientConfig;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.PrivateFiles;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.PrivateFiles;
 import io.grape.node.EndpointGuard;
 import io.grape.server.security.ServerKey;
 import io.grape.transport.FreePorts;

@@ -1,13 +1,7 @@
 package io.grape.cli.demo.cluster;
 
 /** A JVM shutdown hook that is deregistered on {@link #close}. */
-public final class ShutdownHook implements AutoCloseable {
-    private final Thread thread;
-
-    private ShutdownHook(Thread thread) {
-        this.thread = thread;
-    }
-
+public record ShutdownHook(Thread thread) implements AutoCloseable {
     /** Registers {@code action} to run on its own thread at shutdown, concurrently with other hooks. */
     public static ShutdownHook add(String name, Runnable action) {
         Thread thread = new Thread(action, name);

@@ -1,9 +1,0 @@
-/**
- * The query coordinator, which splits a read into stages that groups can execute and merges their results. It is
- * sequential, blocking code that never runs on the polling thread. Start with
- * {@link io.grape.client.internal.query.Coordinator}; applications call it through {@code CollectionClient}.
- */
-@NullMarked
-package io.grape.client.internal.query;
-
-import org.jspecify.annotations.NullMarked;

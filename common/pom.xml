@@ -1,0 +1,34 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>io.grape</groupId>
+        <artifactId>grape</artifactId>
+        <version>0.5.0</version>
+    </parent>
+    <artifactId>grape-common</artifactId>
+    <name>Grape common</name>
+    <description>Limits on load and memory, private files, callers and settings</description>
+    <properties>
+        <grape.module.name>io.grape.common</grape.module.name>
+        <maven.compiler.release>${grape.client.release}</maven.compiler.release>
+    </properties>
+    <dependencies>
+        <!-- Needed only at compile time, for @HotPath. -->
+        <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><scope>provided</scope></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId></dependency>
+        <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
+    </dependencies>
+    <profiles>
+        <profile>
+            <!-- Test jars are not built under -Dmaven.test.skip=true, so they must not be resolved either. -->
+            <id>test-fixtures</id>
+            <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
+            <dependencies>
+                <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+            </dependencies>
+        </profile>
+    </profiles>
+</project>

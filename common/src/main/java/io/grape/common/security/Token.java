@@ -1,0 +1,43 @@
+package io.grape.common.security;
+
+import io.grape.platform.HotPath;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a verified JSON Web Token adds to its {@link Principal}. It holds no part of the token's text. Immutable.
+ *
+ * @param grants the rights by literal name of a collection or alias; empty if the access is global
+ * @param expiresAtMs the time from which the token is rejected, in milliseconds since the epoch
+ * @param secretId identifies the secret that signed it
+ */
+public record Token(Map<String, Grant> grants, long expiresAtMs, long secretId) {
+    /** The rights on one collection. None includes creating, configuring, recovering or dropping it. */
+    public enum Grant {
+        /** Qdrant's {@code r}: reading points and snapshots. */
+        READ,
+        /** Qdrant's {@code prw}: reading and writing points. */
+        POINTS,
+        /** Qdrant's {@code rw}: reading and writing points, snapshots, payload indexes and named vectors. */
+        READ_WRITE
+    }
+
+    /** Copies the grants. */
+    public Token {
+        grants = Map.copyOf(grants);
+    }
+
+    /** Returns the grant for a collection's name, or for one of its aliases, or null. The widest applies. */
+    @HotPath
+    public @Nullable Grant grantOn(String name, List<String> aliases) {
+        Grant best = grants.get(name);
+        for (int i = 0; i < aliases.size(); i++) {
+            Grant grant = grants.get(aliases.get(i));
+            if (best == null || (grant != null && grant.compareTo(best) > 0)) {
+                best = grant;
+            }
+        }
+        return best;
+    }
+}

@@ -1,0 +1,16 @@
+package io.grape.durability.checkpoint;
+
+import java.nio.file.Path;
+
+/**
+ * The locations of a group's files.
+ *
+ * @param manifests directory of the checkpoint manifests
+ * @param collections parent of the store directories
+ */
+public record GroupDirectories(Path manifests, Path collections) {
+    /** Returns the directory that keeps a damaged replica until it has been repaired. */
+    public Path discarded() {
+        return manifests.resolve("discarded");
+    }
+}

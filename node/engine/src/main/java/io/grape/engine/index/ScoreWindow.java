@@ -1,0 +1,75 @@
+package io.grape.engine.index;
+
+import org.apache.lucene.util.BitUtil;
+
+/** The partial scores of a range of documents, and the candidates among them. A slot is a document's offset in the range. */
+final class ScoreWindow {
+    static final int MAX_SIZE = 4096;
+
+    private final double[] scores = new double[MAX_SIZE];
+
+    /** With a bit per slot, each posting of a dense list would wait for the previous one's store to the same word. */
+    private final byte[] isScored = new byte[MAX_SIZE];
+
+    private final int[] candidates = new int[MAX_SIZE];
+    private int start;
+    private int end;
+
+    /** Moves the window, after every score has been dropped or taken. */
+    void moveTo(int firstDoc, int size) {
+        start = firstDoc;
+        end = firstDoc + size;
+    }
+
+    int start() {
+        return start;
+    }
+
+    int end() {
+        return end;
+    }
+
+    void add(int slot, double product) {
+        scores[slot] += product;
+        isScored[slot] = 1;
+    }
+
+    /** Adds to the score of a slot that is already a candidate. */
+    void addToCandidate(int slot, double product) {
+        scores[slot] += product;
+    }
+
+    /** Makes candidates of the slots that were scored and reach a minimum, and returns their number. */
+    int findCandidates(double minScore) {
+        int count = 0;
+        for (int first = 0; first < end - start; first += Long.BYTES) {
+            for (long flags = (long) BitUtil.VH_LE_LONG.get(isScored, first); flags != 0; flags &= flags - 1) {
+                count = keep(first + Long.numberOfTrailingZeros(flags) / Byte.SIZE, minScore, count);
+            }
+            BitUtil.VH_LE_LONG.set(isScored, first, 0L);
+        }
+        return count;
+    }
+
+    /** Returns the slot of a candidate. */
+    int candidate(int index) {
+        return candidates[index];
+    }
+
+    /** Appends a slot to {@code count} candidates or drops its score, and returns their new number. */
+    int keep(int slot, double minScore, int count) {
+        if (scores[slot] < minScore) {
+            scores[slot] = 0;
+            return count;
+        }
+        candidates[count] = slot;
+        return count + 1;
+    }
+
+    /** Returns and clears the score of a slot. */
+    double take(int slot) {
+        double score = scores[slot];
+        scores[slot] = 0;
+        return score;
+    }
+}

@@ -1,0 +1,76 @@
+package io.grape.engine.index;
+
+import io.grape.vectors.search.StoreView;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.IntConsumer;
+import org.apache.lucene.util.NumericUtils;
+import org.roaringbitmap.RoaringBitmap;
+
+/** The selected rows with the highest scores so far, which it rounds to floats. Not thread-safe. */
+final class TopScores {
+    private final IndexView view;
+    private final RowSelection selection;
+    private final TopRows top;
+
+    TopScores(IndexView view, int k, RowSelection selection) {
+        this.view = view;
+        this.selection = selection;
+        this.top = new TopRows(view.store(), k, true);
+    }
+
+    void offer(int row, double score) {
+        top.offer(row, key(score), 0L, selection);
+    }
+
+    /**
+     * Returns a collector that offers those of the candidates that are current.
+     *
+     * @param isBound whether the postings give only an upper bound on a score
+     * @param offerStored offers a row with the score of its stored values
+     */
+    MaxScoreSearch.Collector collector(
+            IndexSegment segment, RoaringBitmap candidates, boolean isBound, IntConsumer offerStored) {
+        IndexSegment.RowLookup lookup = segment.rowLookup();
+        return new MaxScoreSearch.Collector() {
+            @Override
+            public double threshold() {
+                // A slightly lower score can round to a tie, and win it by its id.
+                TopRows.Entry worst = top.worst();
+                return Math.nextDown(score(worst == null ? key(Double.NEGATIVE_INFINITY) : worst.key()));
+            }
+
+            @Override
+            public void collect(int doc, double score, double error) throws IOException {
+                long highest = key(score + error);
+                int row = top.isCompetitive(highest) ? lookup.row(doc) : StoreView.NO_ROW;
+                if (row == StoreView.NO_ROW
+                        || !candidates.contains(row)
+                        || view.staleRows().contains(row)) {
+                    return;
+                }
+                // The order of the additions could change the rounded score.
+                if (isBound || key(score - error) != highest) {
+                    offerStored.accept(row);
+                } else {
+                    top.offer(row, highest, 0L, selection);
+                }
+            }
+        };
+    }
+
+    List<ScoredRow> bestFirst() {
+        return top.bestFirst()
+                .map(entry -> new ScoredRow(entry.row(), score(entry.key())))
+                .toList();
+    }
+
+    /** Rounds a score to a finite float other than negative zero, and returns a key with the same order. */
+    private static long key(double score) {
+        return NumericUtils.floatToSortableInt(Math.clamp((float) score, -Float.MAX_VALUE, Float.MAX_VALUE) + 0f);
+    }
+
+    private static float score(long key) {
+        return NumericUtils.sortableIntToFloat((int) key);
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * Evaluates filters on single rows. {@link io.grape.query.filter.CompiledFilter} defines what a filter means; indexes
- * only compute the same answer faster. The apply thread uses this package, so it is deterministic.
- */
-@NullMarked
-package io.grape.query.filter;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Executes the stages of a query on one read snapshot of one group. Runs on a query worker. Start with
- * {@link io.grape.query.stage.StageExecutor}.
- */
-@NullMarked
-package io.grape.query.stage;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Deterministic text analysis for text indexes and BM25, built on Lucene's analysis components.
- */
-@NullMarked
-package io.grape.query.text;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,109 @@
+package io.grape.reads.points;
+
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.engine.filter.Expiry;
+import io.grape.engine.index.PayloadSearcher;
+import io.grape.engine.stage.IdLookup;
+import io.grape.engine.stage.StageContext;
+import io.grape.engine.stage.StageExecutor;
+import io.grape.engine.trace.PlanText;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.stage.GroupResult;
+import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageResult;
+import io.grape.shards.ShardCoverage;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.ownership.ReadableShards;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+
+/** Runs the stages of a read on one snapshot, for a session or a local caller alike. Belongs to one thread at a time. */
+final class StageReader {
+    private final QueryContext context;
+    private final ResultReservation reservation;
+    private final CollectionRead read;
+
+    StageReader(QueryContext context) {
+        this.context = context;
+        this.reservation = new ResultReservation(context.resultBudget());
+        this.read = new CollectionRead(context);
+    }
+
+    /**
+     * Has the contract of {@link ReadHandler#execute}. The body of the request is not used.
+     *
+     * @param reply receives the results, while their memory is still reserved
+     */
+    ErrorCode read(
+            RequestView request, List<Stage> stages, HostedGroup group, ReadMeter meter, Consumer<GroupResult> reply) {
+        try {
+            ErrorCode code = read.find(request, group);
+            if (code != ErrorCode.OK) {
+                return code;
+            }
+            StrictReads.admitStages(request, read.collection(), meter, stages);
+            meter.chargeForLength(request);
+            StageShards shards = new StageShards(stages, group.data().shards(), request.collectionId());
+            code = read.begin();
+            if (code == ErrorCode.OK) {
+                reply.accept(run(stages, shards, meter));
+            }
+            return code;
+        } finally {
+            read.end(meter);
+            reservation.release();
+        }
+    }
+
+    private GroupResult run(List<Stage> stages, StageShards shards, ReadMeter meter) {
+        boolean areLookups = true;
+        for (Stage stage : stages) {
+            areLookups &= IdLookup.accepts(stage, read.collection().schema());
+        }
+        if (!areLookups) {
+            read.countAsSearch();
+        }
+        // Starting a helper takes longer than counting the points of every index.
+        boolean areShort = !stages.isEmpty() && stages.getFirst() instanceof Stage.IndexedPoints;
+        List<StageResult> results = new ArrayList<>(stages.size());
+        meter.trace().setPlan(() -> PlanText.ofRead(stages, results));
+        new ParallelStages(stages.size(), runners(stages, shards, areLookups), reservation, context.maxReplyLength())
+                .run(read, meter, areShort ? null : context.helpers(), results);
+        shards.recordLoad();
+        ShardCoverage coverage = shards.coverage(read.ownership().coverage());
+        return new GroupResult(read.index(), coverage.count(), coverage.hash(), sealedShards(results), results);
+    }
+
+    /** Captures what the runners need, because a helper may open one after this reader has begun another read. */
+    private ParallelStages.Runners runners(List<Stage> stages, StageShards shards, boolean areLookups) {
+        boolean ownsAllShards = read.ownership().coverage().count()
+                == context.groups().router().table().shardCount();
+        CollectionSchema schema = read.collection().schema();
+        double share = read.ownership().share(schema);
+        long timeMs = read.timeMs();
+        var searchers = read.searchers();
+        return (view, meter, onGrowth) -> {
+            // Finding all expired rows can mean reading every payload, which lookups do not need.
+            PayloadSearcher searcher = searchers.apply(view, meter).at(areLookups ? Expiry.NO_TIME : timeMs);
+            StageExecutor executor = new StageExecutor(
+                    new StageContext(view, schema, searcher, Expiry.at(schema, timeMs), meter, ownsAllShards, share),
+                    context.limits().effectiveMaxK(),
+                    context.maxReplyLength(),
+                    onGrowth);
+            return new ParallelStages.Runner(i -> executor.execute(stages.get(i), shards.ownedKeys(i)), searcher);
+        };
+    }
+
+    /** The coordinator can remove duplicate hits and keys of a shard that two groups serve, but not duplicate counts. */
+    private DirectBuffer sealedShards(List<StageResult> results) {
+        for (StageResult result : results) {
+            if (!(result instanceof StageResult.Points || result instanceof StageResult.Keys)) {
+                return ReadableShards.NONE.sealed();
+            }
+        }
+        return read.ownership().sealedShards();
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * Reclaims the space of overwritten and deleted points. Start with {@link CompactionScheduler}, which runs on the apply
- * thread.
- */
-@NullMarked
-package io.grape.store.compaction;
-
-import org.jspecify.annotations.NullMarked;

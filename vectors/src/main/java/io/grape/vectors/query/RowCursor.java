@@ -1,8 +1,0 @@
-package io.grape.vectors.query;
-
-/** Iterates over rows. Valid until the snapshot of its view ends. */
-@FunctionalInterface
-public interface RowCursor {
-    /** Returns the next row, or {@link StoreView#NO_ROW} at the end. */
-    int next();
-}
