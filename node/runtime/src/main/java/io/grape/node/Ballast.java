@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
+import io.grape.platform.Writeback;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -86,6 +87,7 @@ final class Ballast implements Agent {
             byte[] step = new byte[STEP_BYTES];
             new SplittableRandom().nextBytes(step);
             Files.write(file, step, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            Writeback.start(file, bytes, STEP_BYTES);
             budget.disk().refresh();
         }
     }

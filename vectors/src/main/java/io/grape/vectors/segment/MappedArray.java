@@ -113,6 +113,9 @@ final class MappedArray {
         long from = offset + allocatedBytes - layout.firstEntry(index) * width;
         long limit = offset + (long) layout.capacity(index) * width;
         if (preallocator == null || from == offset) {
+            if (preallocator != null) {
+                preallocator.finish();
+            }
             preallocator = new PagePreallocator(file, preallocationExecutor);
         }
         boolean isShort = allocatedBytes < STEP_BYTES;

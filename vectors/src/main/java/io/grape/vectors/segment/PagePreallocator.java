@@ -53,6 +53,19 @@ final class PagePreallocator implements Runnable {
         executor.execute(this);
     }
 
+    /** Starts the writeback of the last pages, which no request follows, when the writer moves to another file. */
+    void finish() {
+        long start;
+        long end;
+        synchronized (this) {
+            start = writtenBackTo;
+            end = to;
+        }
+        if (start < end) {
+            executor.execute(() -> Writeback.start(file.path(), start, end - start));
+        }
+    }
+
     /** Returns whether a task is queued or running, in which case a channel write could block on the inode lock. */
     boolean isPending() {
         return pending;
