@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * ignore wakeups.
  *
  * <p>Wakeups cannot be lost. The thread announces that it is about to park and then polls once more, so a producer
- * that publishes work after that poll sees the announcement.
+ * that publishes work after that poll sees the announcement. It also polls twice after a wakeup, because Aeron reports no
+ * work for a poll that reads only the padding at the end of a term.
  *
  * <p>With {@link #enableDeepIdle}, a mostly inactive thread enters <i>deep idle</i> and parks for longer. Activity is
  * measured as the rate of duty cycles that did work, so heartbeats alone do not prevent deep idle, while a burst of
@@ -54,6 +55,7 @@ public final class WakeableIdleStrategy implements IdleStrategy {
     private final AtomicLong parkedNs = new AtomicLong();
     private volatile Runnable[] wakeActions = {};
     private volatile @Nullable Thread idleThread;
+    private volatile boolean isWoken;
     private volatile long deepIdleParkNs;
     private volatile long parkLimitNs = Long.MAX_VALUE;
     private volatile BooleanSupplier deepIdleCondition = () -> true;
@@ -183,6 +185,7 @@ public final class WakeableIdleStrategy implements IdleStrategy {
             return;
         }
         parkedNs.setRelease(0);
+        isWoken = true;
         DriverSelector driverSelector = selector;
         if (driverSelector == null || usesLockSupport) {
             LockSupport.unpark(thread);
@@ -232,6 +235,8 @@ public final class WakeableIdleStrategy implements IdleStrategy {
             idleThread = Thread.currentThread();
             // Return so that the caller polls once more after the announcement. The next call parks.
             isParkAnnounced = true;
+        } else if (isWoken) {
+            isWoken = false;
         } else {
             park();
             if (deepIdleParkNs > 0) {
@@ -298,6 +303,7 @@ public final class WakeableIdleStrategy implements IdleStrategy {
         if (isParkAnnounced) {
             isParkAnnounced = false;
             idleThread = null;
+            isWoken = false;
             parkedNs.setRelease(0);
             parkNs = firstParkNs;
         }

@@ -2,7 +2,10 @@ package io.grape.transport.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Wait;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,6 +43,26 @@ class WakeableIdleStrategyTest {
 
         thread.join();
         assertThat(consumed).hasValue(1_000);
+    }
+
+    @Test
+    void wakeupIsNotLostToThePaddingAtTheEndOfATerm() {
+        WakeableIdleStrategy idle = new WakeableIdleStrategy(IdleMode.BACKOFF, FOREVER_NS);
+        // The parks have their full length only after some work.
+        idle.idle(0);
+        idle.idle(1);
+        Queue<Integer> fragmentsPerPoll = new ConcurrentLinkedQueue<>();
+        Thread reader = Thread.ofPlatform().daemon().start(() -> {
+            while (!Integer.valueOf(1).equals(fragmentsPerPoll.poll())) {
+                idle.idle(0);
+            }
+        });
+        Wait.until("the reader parks", () -> reader.getState() == Thread.State.TIMED_WAITING);
+
+        fragmentsPerPoll.addAll(List.of(0, 1));
+        idle.wake();
+
+        Wait.until("the message after the padding is read", () -> !reader.isAlive());
     }
 
     @Test
