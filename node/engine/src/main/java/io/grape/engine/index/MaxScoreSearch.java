@@ -128,10 +128,13 @@ final class MaxScoreSearch {
                 list.updateBound(start, end);
             }
             int optional = partition(lists, boundSums, Math.min(threshold, optionalShare * threshold));
+            long added = 0;
             for (int i = optional; i < lists.length; i++) {
-                meter.charge((long) addEssential(lists[i]) * IndexSegment.DOCUMENT_COST);
+                int count = addEssential(lists[i]);
+                meter.charge((long) count * IndexSegment.DOCUMENT_COST);
+                added += count;
             }
-            int count = window.findCandidates(threshold - boundSums[optional]);
+            int count = window.findCandidates(threshold - boundSums[optional], added);
             if (optional > 0) {
                 boolean areTooMany =
                         (long) count * POSTINGS_PER_LOOKUP * maxDoc > lists[optional - 1].length * (end - start);

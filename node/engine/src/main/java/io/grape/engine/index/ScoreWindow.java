@@ -1,10 +1,14 @@
 package io.grape.engine.index;
 
+import java.util.Arrays;
 import org.apache.lucene.util.BitUtil;
 
 /** The partial scores of a range of documents, and the candidates among them. A slot is a document's offset in the range. */
 final class ScoreWindow {
     static final int MAX_SIZE = 4096;
+
+    /** With at least one posting for this many slots, comparing every score is faster than finding the scored slots. */
+    private static final int SLOTS_PER_POSTING = 4;
 
     private final double[] scores = new double[MAX_SIZE];
 
@@ -39,10 +43,22 @@ final class ScoreWindow {
         scores[slot] += product;
     }
 
-    /** Makes candidates of the slots that were scored and reach a minimum, and returns their number. */
-    int findCandidates(double minScore) {
+    /**
+     * Makes candidates of the slots that were scored and reach a minimum, and returns their number.
+     *
+     * @param postings how many products were added
+     */
+    int findCandidates(double minScore, long postings) {
         int count = 0;
-        for (int first = 0; first < end - start; first += Long.BYTES) {
+        int size = end - start;
+        if (minScore > 0 && postings * SLOTS_PER_POSTING >= size) {
+            for (int slot = 0; slot < size; slot++) {
+                count = keep(slot, minScore, count);
+            }
+            Arrays.fill(isScored, 0, size, (byte) 0);
+            return count;
+        }
+        for (int first = 0; first < size; first += Long.BYTES) {
             for (long flags = (long) BitUtil.VH_LE_LONG.get(isScored, first); flags != 0; flags &= flags - 1) {
                 count = keep(first + Long.numberOfTrailingZeros(flags) / Byte.SIZE, minScore, count);
             }
