@@ -50,6 +50,9 @@ final class BatchSender {
 
     private volatile long unansweredNs = answeredNs;
 
+    /** The client's last sequence number when a batch last ended with an unknown outcome. */
+    private volatile long uncertainThrough = Long.MIN_VALUE;
+
     /** @param outcomes receives writes on the polling thread, with the result of those that have no error */
     BatchSender(
             GrapeClient client,
@@ -84,6 +87,7 @@ final class BatchSender {
     @SuppressWarnings("FutureReturnValueIgnored") // The dependent stage only forwards the outcome.
     private void send(List<PendingWrite> batch) {
         batch.forEach(this::failIfStalled);
+        failIfOrderIsAtRisk(batch);
         if (batch.stream().allMatch(write -> write.error != null)) {
             end(batch, WriteResult.EMPTY, List.of());
             return;
@@ -146,6 +150,18 @@ final class BatchSender {
         }
     }
 
+    /** A group drops a delayed attempt only once it is acknowledged. Waiting for that could deadlock the application's flush. */
+    private void failIfOrderIsAtRisk(List<PendingWrite> batch) {
+        long sequence = uncertainThrough;
+        if (sequence > core.acknowledgementLimit()) {
+            var error = new GrapeException(
+                    ErrorCode.BACK_PRESSURE,
+                    "the write was not sent, because an earlier one with an unknown outcome could still overwrite it;"
+                            + " call SequencedWrites.acknowledgeThrough(" + sequence + ") and add it again");
+            batch.stream().filter(write -> write.error == null).forEach(write -> write.error = error);
+        }
+    }
+
     private static boolean isPlain(List<PendingWrite> batch) {
         return batch.stream().allMatch(write -> write.kind == Kind.PLAIN);
     }
@@ -185,6 +201,9 @@ final class BatchSender {
             unansweredNs = System.nanoTime();
         } else {
             answeredNs = System.nanoTime();
+        }
+        if (RetryAdvice.of(error.code()) == RetryAdvice.SAME_SEQUENCE) {
+            uncertainThrough = core.lastSequence();
         }
         // A batch has several parts if a shard has moved, and some of them may have been applied.
         BitSet appliedShards = appliedShards(error);

@@ -265,6 +265,29 @@ class BatchIngestorScenario extends ClientFixture {
     }
 
     @Test
+    void noWriteFollowsATimeoutUntilTheApplicationAcknowledgesIt() {
+        try (GrapeClient client = connect(Duration.ofMillis(300))) {
+            client.bulk().sequenced().acknowledgeThrough(0);
+            var ingestor = new BatchIngestor(client, WORDS);
+            var timedOut = ingestor.add(Point.of(7, VECTOR));
+            long sequence = awaitRequest(0).sequence();
+            Wait.until("the timeout", timedOut::isCompletedExceptionally);
+            acknowledgeFrom(1);
+
+            assertThat(ingestor.add(Point.of(7, VECTOR)))
+                    .failsWithin(Wait.TIMEOUT)
+                    .withThrowableThat()
+                    .withMessageContaining("acknowledgeThrough(" + sequence + ")");
+            assertThat(cluster.writes()).allMatch(write -> write.sequence() == sequence);
+
+            client.bulk().sequenced().acknowledgeThrough(sequence);
+            ingestor.add(Point.of(7, VECTOR));
+            Wait.until("the next write", () -> cluster.writes().getLast().sequence() > sequence);
+            assertThat(cluster.writes().getLast().acknowledgedThrough()).isEqualTo(sequence);
+        }
+    }
+
+    @Test
     void closingTheClientFailsAWriteThatLingers() {
         GrapeClient client = connect();
         var outcome =

@@ -460,6 +460,11 @@ public final class ClientCore implements AutoCloseable {
         window.limitAcknowledgement(sequence);
     }
 
+    /** Returns the latest argument of {@link #acknowledgeThrough}, or the largest long. */
+    public long acknowledgementLimit() {
+        return window.acknowledgementLimit();
+    }
+
     /** Implements {@code SequencedWrites.replaySince}. */
     public void replaySince(IntToLongFunction indexByGroup) {
         requests.replaySince(indexByGroup);

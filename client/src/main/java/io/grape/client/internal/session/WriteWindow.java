@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: {@code acknowledgedThrough < next} and {@code next - 1 - reportedThrough() <= LENGTH}, because a node
  * retains at most {@code LENGTH} outcomes per client.
  *
- * <p>Used only by the polling thread, except for {@link #lastSequence} and {@link #limitAcknowledgement}.
+ * <p>Used only by the polling thread, except for {@link #lastSequence} and the limit on acknowledgements.
  */
 final class WriteWindow {
     /** Maximum span of sequence numbers from the oldest pending write to the newest. */
@@ -105,6 +105,11 @@ final class WriteWindow {
     /** Caps the acknowledged sequence number that is reported to nodes. Thread-safe. */
     void limitAcknowledgement(long sequence) {
         acknowledgementLimit = sequence;
+    }
+
+    /** Thread-safe. */
+    long acknowledgementLimit() {
+        return acknowledgementLimit;
     }
 
     /** Returns the sequence number up to which nodes may discard deduplication records. */
