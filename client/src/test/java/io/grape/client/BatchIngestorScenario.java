@@ -438,13 +438,21 @@ class BatchIngestorScenario extends ClientFixture {
 
     @Test
     void primitiveAddDoesNotAllocate() {
-        cluster.script = FakeNode::acknowledge;
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         byte[] payload = "{\"n\":1}".getBytes(StandardCharsets.UTF_8);
         int points = 1000;
         try (GrapeClient client = connect();
-                var ingestor =
-                        BatchIngestor.builder(client, WORDS).linger(FOREVER).build()) {
+                var ingestor = BatchIngestor.builder(client, WORDS)
+                        .linger(FOREVER)
+                        .maxBatchesInFlight(1)
+                        .build()) {
+            // The queue grows to its longest backlog, which while batches are acknowledged depends on the sender's
+            // timing.
+            LongStream.range(0, 3L * points).forEach(id -> ingestor.add(id, VECTOR, payload));
+            awaitRequest(0);
+            acknowledgeFrom(0);
+            ingestor.flush();
+
             long allocated = 0;
             for (int round = 0; round < 3; round++) {
                 long before = threads.getCurrentThreadAllocatedBytes();
