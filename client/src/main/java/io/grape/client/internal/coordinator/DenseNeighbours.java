@@ -7,6 +7,7 @@ import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Similarity;
 import io.grape.model.update.Updates;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -16,28 +17,35 @@ import java.util.PriorityQueue;
  * less than sending each vector back as a query.
  */
 record DenseNeighbours(Metric metric, int limit) {
+    /** The components that {@link #addTerms} reads. */
+    private static final int STEP = 4;
+
     private record Neighbour(int position, float score) {}
 
     /** @param ids in ascending order, which breaks ties */
     List<DistanceMatrix.Pair> find(List<PointId> ids, List<float[]> vectors, Runnable checkDeadline) {
-        Comparator<Neighbour> ascending = Comparator.comparingDouble(Neighbour::score);
-        Comparator<Neighbour> order =
-                (Ranking.isAscending(metric) ? ascending : ascending.reversed()).thenComparingInt(Neighbour::position);
-        List<float[]> rows = metric == Metric.COSINE
-                ? vectors.stream().map(DenseNeighbours::normalized).toList()
-                : vectors;
+        int sign = Ranking.isAscending(metric) ? 1 : -1;
+        Comparator<Neighbour> order = (a, b) -> a.score() == b.score()
+                ? Integer.compare(a.position(), b.position())
+                : sign * Float.compare(a.score(), b.score());
+        float[][] components = transpose(vectors);
+        float[] similarities = new float[vectors.size()];
         List<PriorityQueue<Neighbour>> worstFirst = new ArrayList<>();
-        for (int row = 0; row < rows.size(); row++) {
+        for (int row = 0; row < vectors.size(); row++) {
             checkDeadline.run();
             worstFirst.add(new PriorityQueue<>(order.reversed()));
+            Arrays.fill(similarities, 0, row, 0);
+            for (int first = 0; first < components.length; first += STEP) {
+                addTerms(components, first, row, similarities);
+            }
             for (int other = 0; other < row; other++) {
-                float score = Similarity.toScore(metric, similarity(rows.get(row), rows.get(other)));
+                float score = Similarity.toScore(metric, similarities[other]);
                 offer(worstFirst.get(row), new Neighbour(other, score), order);
                 offer(worstFirst.get(other), new Neighbour(row, score), order);
             }
         }
         List<DistanceMatrix.Pair> pairs = new ArrayList<>();
-        for (int row = 0; row < rows.size(); row++) {
+        for (int row = 0; row < vectors.size(); row++) {
             for (Neighbour neighbour :
                     worstFirst.get(row).stream().sorted(order).toList()) {
                 pairs.add(new DistanceMatrix.Pair(ids.get(row), ids.get(neighbour.position()), neighbour.score()));
@@ -55,38 +63,47 @@ record DenseNeighbours(Metric metric, int limit) {
         }
     }
 
-    private static float[] normalized(float[] vector) {
-        double norm = Math.sqrt(Updates.squaredNorm(vector));
-        float[] unit = new float[vector.length];
-        for (int i = 0; i < unit.length && norm > 0; i++) {
-            unit[i] = (float) (vector[i] / norm);
+    /** Returns an array per component, normalized for the cosine. Components of zero fill the last step. */
+    private float[][] transpose(List<float[]> vectors) {
+        float[][] components = new float[(vectors.getFirst().length + STEP - 1) / STEP * STEP][vectors.size()];
+        for (int row = 0; row < vectors.size(); row++) {
+            float[] vector = vectors.get(row);
+            double norm = metric == Metric.COSINE ? Math.sqrt(Updates.squaredNorm(vector)) : 1;
+            double scale = norm > 0 ? 1 / norm : 0;
+            for (int i = 0; i < vector.length; i++) {
+                components[i][row] = (float) (vector[i] * scale);
+            }
         }
-        return unit;
+        return components;
     }
 
-    /** Keeps four sums, because an addition must wait for the previous one to the same sum. */
-    private float similarity(float[] a, float[] b) {
-        float first = 0;
-        float second = 0;
-        float third = 0;
-        float fourth = 0;
-        int i = 0;
-        for (; i < a.length - 3; i += 4) {
-            first += term(a[i], b[i]);
-            second += term(a[i + 1], b[i + 1]);
-            third += term(a[i + 2], b[i + 2]);
-            fourth += term(a[i + 3], b[i + 3]);
-        }
-        for (; i < a.length; i++) {
-            first += term(a[i], b[i]);
-        }
-        return first + second + third + fourth;
-    }
-
-    private float term(float a, float b) {
+    /** Compares a row with all earlier ones in some components. The JIT vectorizes this loop, but not the sum of one pair. */
+    private void addTerms(float[][] components, int first, int row, float[] sums) {
+        float[] a = components[first];
+        float[] b = components[first + 1];
+        float[] c = components[first + 2];
+        float[] d = components[first + 3];
+        float ownA = a[row];
+        float ownB = b[row];
+        float ownC = c[row];
+        float ownD = d[row];
         if (metric == Metric.EUCLIDEAN) {
-            return -(a - b) * (a - b);
+            for (int i = 0; i < row; i++) {
+                sums[i] -= (square(ownA - a[i]) + square(ownB - b[i])) + (square(ownC - c[i]) + square(ownD - d[i]));
+            }
+        } else if (metric == Metric.MANHATTAN) {
+            for (int i = 0; i < row; i++) {
+                sums[i] -= (Math.abs(ownA - a[i]) + Math.abs(ownB - b[i]))
+                        + (Math.abs(ownC - c[i]) + Math.abs(ownD - d[i]));
+            }
+        } else {
+            for (int i = 0; i < row; i++) {
+                sums[i] += (ownA * a[i] + ownB * b[i]) + (ownC * c[i] + ownD * d[i]);
+            }
         }
-        return metric == Metric.MANHATTAN ? -Math.abs(a - b) : a * b;
+    }
+
+    private static float square(float value) {
+        return value * value;
     }
 }
