@@ -259,7 +259,8 @@ public final class BatchIngestor implements AutoCloseable {
 
     private void checkMayWait() {
         if (outcomes.isReporting()) {
-            throw new IllegalStateException("a listener cannot wait for the ingestor; use another thread");
+            throw new IllegalStateException(
+                    "a listener or a stage of a future cannot wait for the ingestor; use another thread");
         }
         router.checkNotPollingThread();
     }

@@ -41,7 +41,10 @@ final class IngestOutcomes {
                     end++;
                 } while (end < writes.size() && isOutcome(writes.get(end), error));
                 if (error != null) {
-                    firstFailure = firstFailure == null ? error : firstFailure;
+                    if (firstFailure == null) {
+                        firstFailure = error.withMessage(
+                                "The first was point " + writes.get(start).id() + ": " + error.getMessage());
+                    }
                     report(writes.subList(start, end), result, error);
                 }
             }
@@ -87,7 +90,7 @@ final class IngestOutcomes {
         GrapeException first = firstFailure;
         if (first != null) {
             throw first.withMessage(failed + " of " + (failed.get() + acknowledged.get())
-                    + " points were rejected or have an unknown outcome. The first error: " + first.getMessage());
+                    + " points were rejected or have an unknown outcome. " + first.getMessage());
         }
         if (firstListenerFailure != null) {
             throw new IllegalStateException("all points were written, but the listener threw", firstListenerFailure);

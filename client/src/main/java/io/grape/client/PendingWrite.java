@@ -157,7 +157,7 @@ final class PendingWrite {
         return key == null ? operation : operation.shardKey(key);
     }
 
-    private PointId id() {
+    PointId id() {
         return new PointId(idHigh, idLow);
     }
 

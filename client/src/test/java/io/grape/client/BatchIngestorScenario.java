@@ -229,6 +229,7 @@ class BatchIngestorScenario extends ClientFixture {
                     .toList();
 
             assertFails(ingestor::close, ErrorCode.BAD_REQUEST, "1 of 256 points");
+            assertFails(ingestor::close, ErrorCode.BAD_REQUEST, "The first was point 77: ");
             assertThat(outcomes.get(77)).isCompletedExceptionally();
         }
         assertThat(cluster.writes()).hasSizeLessThan(30);
@@ -385,7 +386,8 @@ class BatchIngestorScenario extends ClientFixture {
 
             assertThatThrownBy(self.get()::close)
                     .hasMessageContaining("the listener threw")
-                    .hasRootCauseMessage("a listener cannot wait for the ingestor; use another thread");
+                    .hasRootCauseMessage(
+                            "a listener or a stage of a future cannot wait for the ingestor; use another thread");
             assertThat(self.get().acknowledged()).isEqualTo(2);
         }
     }

@@ -11,16 +11,25 @@ public final class IdList {
 
     /** Adds an unsigned numeric id, and returns this list. */
     public IdList add(long id) {
-        return add(0, id);
+        return addStored(0, id);
     }
 
     /** Adds a UUID, and returns this list. */
     public IdList add(UUID id) {
-        return add(PointId.highOf(id), id.getLeastSignificantBits());
+        return addUuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
-    /** Adds the id with a cursor's {@code idHigh()} and {@code id()}; see also {@link PointId#highOf(long, long)}. */
-    public IdList add(long idHigh, long idLow) {
+    /** Adds the id of a cursor's current point, and returns this list. */
+    public IdList add(ReplyCursor point) {
+        return addStored(point.idHigh(), point.id());
+    }
+
+    /** Adds the UUID with these most and least significant bits, and returns this list. */
+    public IdList addUuid(long high, long low) {
+        return addStored(PointId.highOf(high, low), low);
+    }
+
+    private IdList addStored(long idHigh, long idLow) {
         halves.addLong(idHigh);
         halves.addLong(idLow);
         return this;

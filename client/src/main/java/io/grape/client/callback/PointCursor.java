@@ -124,6 +124,9 @@ public final class PointCursor extends ReplyCursor {
     @HotPath
     public int copyVector(float[] target) {
         int dimensions = vectorBytes / Float.BYTES;
+        if (target.length < dimensions) {
+            throw tooShort(target.length, "dimension()", dimensions);
+        }
         for (int i = 0; i < dimensions; i++) {
             target[i] = reply.buffer().getFloat(vectorOffset + i * Float.BYTES, ORDER);
         }

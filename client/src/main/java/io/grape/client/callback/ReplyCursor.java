@@ -48,6 +48,11 @@ public abstract sealed class ReplyCursor permits HitCursor, PointCursor {
                 ErrorCode.MALFORMED_MESSAGE, "reply contains fewer vector or payload bytes than its points declare");
     }
 
+    static IndexOutOfBoundsException tooShort(int length, String method, int needed) {
+        return new IndexOutOfBoundsException(
+                "the array has " + length + " elements, but " + method + " is " + needed + "; pass a larger one");
+    }
+
     /** Returns the unsigned numeric id, or the least significant bits of the UUID. */
     @HotPath
     public long id() {
@@ -91,6 +96,9 @@ public abstract sealed class ReplyCursor permits HitCursor, PointCursor {
     /** Copies the payload into an array of at least {@link #payloadLength} bytes, and returns that length. */
     @HotPath
     public int copyPayload(byte[] target) {
+        if (target.length < payloadLength) {
+            throw tooShort(target.length, "payloadLength()", payloadLength);
+        }
         buffer().getBytes(payloadOffset, target, 0, payloadLength);
         return payloadLength;
     }

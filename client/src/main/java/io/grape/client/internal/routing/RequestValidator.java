@@ -9,6 +9,7 @@ import io.grape.model.Checks;
 import io.grape.model.Vector;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
+import java.util.List;
 
 /** Client-side validation, which rejects invalid requests before they are sent. */
 public final class RequestValidator {
@@ -30,7 +31,8 @@ public final class RequestValidator {
                     ErrorDetails.about(name),
                     "collection '" + collection.name() + "' has no dense "
                             + (name.isEmpty() ? "default vector" : "vector named " + Checks.quote(name))
-                            + "; name a dense vector of a current CollectionInfo, or use the collection API");
+                            + "; its dense vectors are " + denseNames(collection)
+                            + ". Name one of them, get a current CollectionInfo, or use the collection API");
         }
         int expected = vector.spec().dimension();
         if (dimension != expected) {
@@ -38,10 +40,17 @@ public final class RequestValidator {
                     ErrorCode.DIMENSION_MISMATCH,
                     ErrorDetails.NONE.withValues(expected, dimension),
                     subject + " has " + dimension + " dimensions, but collection '" + collection.name() + "' expects "
-                            + expected
+                            + expected + (name.isEmpty() ? "" : " for vector " + Checks.quote(name))
                             + "; check that the same embedding model is used for the whole collection");
         }
         return vector.spec();
+    }
+
+    private static List<String> denseNames(CollectionInfo collection) {
+        return collection.schema().columns().stream()
+                .filter(column -> column.spec().kind() == VectorSpec.Kind.DENSE)
+                .map(column -> Checks.quote(column.name()))
+                .toList();
     }
 
     public static void checkPointCount(int points, int maxBatchPoints) {
@@ -50,7 +59,7 @@ public final class RequestValidator {
                     ErrorCode.BATCH_TOO_LARGE,
                     ErrorDetails.NONE.withValues(maxBatchPoints, points),
                     "request has " + points + " points, but the maximum is " + maxBatchPoints
-                            + "; use smaller batches");
+                            + "; use smaller batches, or raise limits.max-batch-points");
         }
     }
 

@@ -687,7 +687,10 @@ final class RequestTracker {
         StringBuilder message = new StringBuilder(160);
         message.append(slot.target >= 0 ? "no response from node " + slot.target : "no response")
                 .append(" within the deadline");
-        message.append(" after ").append(slot.attempts).append(" attempts").append(outcome);
+        message.append(" after ")
+                .append(slot.attempts)
+                .append(slot.attempts == 1 ? " attempt" : " attempts")
+                .append(outcome);
         if (slot.target == RequestSlot.LEADER && sessions.leader(slot.groupId) == null) {
             message.append("; group ").append(slot.groupId).append(" has no reachable leader");
         }

@@ -43,7 +43,7 @@ public final class Rejections {
                     ErrorCode.UNKNOWN_VECTOR,
                     ErrorDetails.about(vectorName),
                     "collection '" + collection.name() + "' has no dense " + missing
-                            + "; use a query or update that names a vector of its schema");
+                            + "; name a dense vector of its schema, or use the collection API");
         }
         return request.reject(
                 ErrorCode.DIMENSION_MISMATCH,
