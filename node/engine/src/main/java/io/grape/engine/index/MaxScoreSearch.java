@@ -8,6 +8,7 @@ import java.util.List;
 import org.apache.lucene.index.FreqAndNormBuffer;
 import org.apache.lucene.index.Impacts;
 import org.apache.lucene.index.ImpactsEnum;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the documents of a segment whose dot product can reach a rising threshold, with MaxScore (Turtle and Flood, 1995)
@@ -25,6 +26,9 @@ final class MaxScoreSearch {
 
     /** Looking a candidate up in a list costs about as much as adding this many of its postings. */
     private static final int POSTINGS_PER_LOOKUP = 8;
+
+    /** Rounded magnitudes are used once the threshold is this many times their error, which one huge weight can prevent. */
+    private static final int THRESHOLD_PER_ROUNDING_ERROR = 16;
 
     private static final double SHARE_STEP = 1.25;
 
@@ -64,6 +68,7 @@ final class MaxScoreSearch {
         private final double weight;
         private final Magnitudes magnitudes;
         private final long length;
+        private @Nullable DenseLevels levels;
 
         /** The most that the list adds to a score, up to document {@link #boundThrough}. */
         private double bound;
@@ -75,6 +80,12 @@ final class MaxScoreSearch {
             this.weight = weight;
             this.magnitudes = magnitudes;
             this.length = docs.cost();
+        }
+
+        /** Lets the search read rounded magnitudes if the list has them, which gives its scores a larger error. */
+        void allowRounding() {
+            DenseLevels found = docs instanceof SparsePostings sparse ? sparse.levels() : null;
+            levels = found != null && found.suit(weight) ? found : null;
         }
 
         private double product(int frequency) {
@@ -89,8 +100,14 @@ final class MaxScoreSearch {
             return docs.docID() < target ? docs.advance(target) : docs.docID();
         }
 
-        private void updateBound(int start, int end) throws IOException {
-            if (weight <= 0 || docs.docID() >= end) {
+        private double roundingError() {
+            return levels == null ? 0 : levels.error(weight);
+        }
+
+        private void updateBound(int start, int end, boolean rounds) throws IOException {
+            if (rounds && levels != null) {
+                bound = Double.POSITIVE_INFINITY; // Adding all levels costs less than looking candidates up.
+            } else if (weight <= 0 || docs.docID() >= end) {
                 bound = 0;
                 boundThrough = -1;
             } else if (boundThrough < end - 1) {
@@ -117,20 +134,26 @@ final class MaxScoreSearch {
 
     void search(List<Postings> postings, int maxDoc, Collector collector) throws IOException {
         Postings[] lists = postings.toArray(Postings[]::new);
-        double error = maxError(postings);
+        double exactError = maxError(postings);
+        double roundingError =
+                postings.stream().mapToDouble(Postings::roundingError).sum();
         double[] boundSums = new double[lists.length + 1];
         for (int start = 0; start < maxDoc; ) {
             window.moveTo(start, Math.min(windowSize, maxDoc - start));
             int end = window.end();
             windowSize = Math.min(ScoreWindow.MAX_SIZE, 2 * windowSize);
+            // Levels do not tell whether a document is in their list, but one that is in none then misses the
+            // threshold.
+            boolean rounds = collector.threshold() > THRESHOLD_PER_ROUNDING_ERROR * (exactError + roundingError);
+            double error = exactError + (rounds ? roundingError : 0);
             double threshold = collector.threshold() - error;
             for (Postings list : lists) {
-                list.updateBound(start, end);
+                list.updateBound(start, end, rounds);
             }
             int optional = partition(lists, boundSums, Math.min(threshold, optionalShare * threshold));
             long added = 0;
             for (int i = optional; i < lists.length; i++) {
-                int count = addEssential(lists[i]);
+                int count = addEssential(lists[i], rounds);
                 meter.charge((long) count * IndexSegment.DOCUMENT_COST);
                 added += count;
             }
@@ -198,8 +221,12 @@ final class MaxScoreSearch {
         return optional;
     }
 
-    /** Adds all of a list's postings in the window, and returns their number. */
-    private int addEssential(Postings list) throws IOException {
+    /** Adds all of a list's postings or levels in the window, and returns their number. */
+    private int addEssential(Postings list, boolean rounds) throws IOException {
+        if (rounds && list.levels != null) {
+            list.levels.addProducts(list.weight, window);
+            return window.end() - window.start();
+        }
         int doc = list.advance(window.start());
         if (list.docs instanceof SparsePostings weights) {
             return weights.addProducts(list.weight, window);

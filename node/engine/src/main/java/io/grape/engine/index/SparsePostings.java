@@ -27,6 +27,7 @@ final class SparsePostings extends ImpactsEnum {
 
     private final IndexInput file;
     private final int length;
+    private final boolean hasLevels;
     private final int[] table;
     private final long postingsStart;
     private final byte[] block;
@@ -43,13 +44,28 @@ final class SparsePostings extends ImpactsEnum {
 
     private int doc = -1;
 
-    SparsePostings(IndexInput file, int length) throws IOException {
+    SparsePostings(IndexInput file, int length, boolean hasLevels) throws IOException {
         this.file = file;
         this.length = length;
+        this.hasLevels = hasLevels;
         this.table = new int[file.readVInt() * ENTRY_INTS];
         file.readInts(table, 0, table.length);
         this.postingsStart = file.getFilePointer();
         this.block = new byte[Math.min(length, BLOCK_SIZE) * POSTING_BYTES];
+    }
+
+    @Nullable
+    DenseLevels levels() {
+        long start = postingsStart + (long) length * POSTING_BYTES;
+        return hasLevels ? new DenseLevels(file.clone(), start, maxFrequency(0, table.length)) : null;
+    }
+
+    private int maxFrequency(int fromEntry, int toEntry) {
+        int frequency = 0;
+        for (int i = fromEntry; i < toEntry; i += ENTRY_INTS) {
+            frequency = Math.max(frequency, table[i + MAX_FREQUENCY]);
+        }
+        return frequency;
     }
 
     /**
@@ -197,12 +213,8 @@ final class SparsePostings extends ImpactsEnum {
 
         @Override
         public FreqAndNormBuffer getImpacts(int level) {
-            int frequency = 0;
-            for (int i = first; i < end(level); i += ENTRY_INTS) {
-                frequency = Math.max(frequency, table[i + MAX_FREQUENCY]);
-            }
             maximum.size = 0;
-            maximum.add(frequency, 1);
+            maximum.add(maxFrequency(first, end(level)), 1);
             return maximum;
         }
 

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>1 to 5</td><td>The number of blocks</td></tr>
  * <tr><td>12 per block</td><td>Its last document, its largest frequency, and the number of postings up to its end</td></tr>
  * <tr><td>6 per posting</td><td>The distance to the last document of its block (2 bytes), and the frequency (4)</td></tr>
+ * <tr><td>1 per document of the segment</td><td>For a common term only, its {@link DenseLevels}</td></tr>
  * </table>
  */
 public final class SparsePostingsFormat extends PostingsFormat {
@@ -55,7 +56,7 @@ public final class SparsePostingsFormat extends PostingsFormat {
         try {
             return new Lucene103BlockTreeTermsWriter(
                     state,
-                    new Writer(file),
+                    new Writer(file, state.segmentInfo.maxDoc()),
                     Lucene103BlockTreeTermsWriter.DEFAULT_MIN_BLOCK_SIZE,
                     Lucene103BlockTreeTermsWriter.DEFAULT_MAX_BLOCK_SIZE);
         } catch (IOException | RuntimeException ex) {
@@ -69,7 +70,7 @@ public final class SparsePostingsFormat extends PostingsFormat {
         String name = IndexFileNames.segmentFileName(state.segmentInfo.name, state.segmentSuffix, EXTENSION);
         IndexInput file = state.directory.openInput(name, state.context);
         try {
-            return new Lucene103BlockTreeTermsReader(new Reader(file), state);
+            return new Lucene103BlockTreeTermsReader(new Reader(file, state.segmentInfo.maxDoc()), state);
         } catch (IOException | RuntimeException ex) {
             IOUtils.closeWhileHandlingException(file);
             throw ex;
@@ -89,13 +90,15 @@ public final class SparsePostingsFormat extends PostingsFormat {
 
     private static final class Writer extends PushPostingsWriterBase {
         private final IndexOutput file;
+        private final int maxDoc;
         private final IntArrayList docs = new IntArrayList();
         private final IntArrayList frequencies = new IntArrayList();
         private final IntArrayList blockEnds = new IntArrayList();
         private long encodedPosition;
 
-        Writer(IndexOutput file) {
+        Writer(IndexOutput file, int maxDoc) {
             this.file = file;
+            this.maxDoc = maxDoc;
         }
 
         @Override
@@ -156,6 +159,18 @@ public final class SparsePostingsFormat extends PostingsFormat {
                     file.writeInt(frequencies.getInt(i));
                 }
             }
+            if (DenseLevels.existFor(docs.size(), maxDoc)) {
+                writeLevels();
+            }
+        }
+
+        private void writeLevels() throws IOException {
+            int maxFrequency = frequencies.intStream().max().orElseThrow();
+            byte[] levels = new byte[DenseLevels.bytes(maxDoc)];
+            for (int i = 0; i < docs.size(); i++) {
+                levels[docs.getInt(i)] = DenseLevels.level(frequencies.getInt(i), maxFrequency);
+            }
+            file.writeBytes(levels, levels.length);
         }
 
         @Override
@@ -176,9 +191,11 @@ public final class SparsePostingsFormat extends PostingsFormat {
 
     private static final class Reader extends PostingsReaderBase {
         private final IndexInput file;
+        private final int maxDoc;
 
-        Reader(IndexInput file) {
+        Reader(IndexInput file, int maxDoc) {
             this.file = file;
+            this.maxDoc = maxDoc;
         }
 
         @Override
@@ -209,7 +226,7 @@ public final class SparsePostingsFormat extends PostingsFormat {
         public ImpactsEnum impacts(FieldInfo field, BlockTermState term, int flags) throws IOException {
             IndexInput list = file.clone();
             list.seek(((ListStart) term).position);
-            return new SparsePostings(list, term.docFreq);
+            return new SparsePostings(list, term.docFreq, DenseLevels.existFor(term.docFreq, maxDoc));
         }
 
         @Override

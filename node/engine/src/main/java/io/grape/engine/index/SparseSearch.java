@@ -24,6 +24,12 @@ final class SparseSearch {
     /** A selection with a smaller share of the rows is faster to score from its stored vectors. */
     private static final int MIN_SELECTIVITY_DIVISOR = 256;
 
+    /**
+     * From this many terms on, common ones are read with rounded weights. Every document that may be among the best is then
+     * scored again from its vector, which is slow if many tie, as they can for a few terms.
+     */
+    private static final int MIN_ROUNDED_TERMS = 16;
+
     /** Reading a stored vector costs about as much as this many postings, and one more for each of its terms. */
     private static final int POSTINGS_PER_ROW = 64;
 
@@ -137,6 +143,7 @@ final class SparseSearch {
                         segment.reader().maxDoc(),
                         top.collector(segment, remaining, false, offerStored));
             }
+            top.resolve(offerStored);
             remaining.and(view.staleRows());
         }
         view.forEachLive(remaining, offerStored);
@@ -203,6 +210,9 @@ final class SparseSearch {
                         term.impacts(PostingsEnum.FREQS),
                         (double) sign * query.values()[position],
                         new Weights(maxFrequency))));
+        if (query.indices().length >= MIN_ROUNDED_TERMS) {
+            lists.forEach(MaxScoreSearch.Postings::allowRounding);
+        }
         return lists;
     }
 

@@ -258,6 +258,7 @@ public final class TextSearch implements PreparedQuery {
                     search.search(lists, segment.reader().maxDoc(), collector);
                 }
             }
+            top.resolve(offerStored);
             offerSplit(view, remaining, top);
             remaining.and(view.staleRows());
         }

@@ -48,6 +48,7 @@ class SparseSearchProperty {
                 for (int i = 0; i < 12; i++) {
                     compare(fixture, vector(weights), 1 << random.nextInt(8), i % 5 == 0);
                 }
+                // A long query reads rounded weights.
                 compare(fixture, vector(weights, 60), 1 << random.nextInt(8), false);
                 compare(fixture, vector(weights, 60), 1 << random.nextInt(8), true);
                 fixture.task.indexBatch(POINTS);
@@ -76,6 +77,22 @@ class SparseSearchProperty {
                 searcher.sparseTopK(0, new int[] {1, 50}, new float[] {0.1f, 5}, 10, searcher.select(Filter.all()));
             }
             assertThat(work[0] / IndexSegment.DOCUMENT_COST).isLessThan(frequency(1) / 4);
+        }
+    }
+
+    @Test
+    void longQueryReadsLevelsAndFewVectors(@TempDir Path directory) throws IOException {
+        try (IndexFixture fixture = new IndexFixture(directory, IndexFixture.BASE_SCHEMA)) {
+            load(fixture, Weights.SKEWED);
+            Vector.Sparse query = vector(Weights.SKEWED, 60);
+            compare(fixture, query, 10, false);
+            compare(fixture, query, 10, true);
+
+            long rowsRead = fixture.search(searcher -> {
+                searcher.sparseTopK(0, query.indices(), query.values(), 10, searcher.select(Filter.all()));
+                return searcher.view().store().rowsRead();
+            });
+            assertThat(rowsRead).as("only rounded scores need a vector").isBetween(1L, 50L);
         }
     }
 
