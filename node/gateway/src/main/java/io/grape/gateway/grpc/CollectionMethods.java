@@ -1,5 +1,8 @@
 package io.grape.gateway.grpc;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.gateway.core.Access;
 import io.grape.gateway.core.Operations;
@@ -7,14 +10,21 @@ import io.grape.gateway.core.SchemaRequests;
 import io.grape.gateway.core.ShardKeyOperations;
 import io.grape.gateway.core.TuningOptions;
 import io.grape.model.json.SchemaCodec;
-import io.grape.model.json.Trees;
 import io.grape.model.schema.Names;
 import io.qdrant.client.grpc.Collections;
 import io.qdrant.client.grpc.CollectionsGrpc;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The supported methods of {@code qdrant.Collections}. */
 final class CollectionMethods {
+    /** Descriptions of one schema share their tree of the config. The keys are weak, and therefore compared by identity. */
+    private static final LoadingCache<JsonNode, Collections.CollectionConfig> CONFIGS = CacheBuilder.newBuilder()
+            .weakKeys()
+            .build(CacheLoader.from(tree -> ReplyTrees.merge(tree, Collections.CollectionConfig.newBuilder())
+                    .build()));
+
     private CollectionMethods() {}
 
     static List<Rpc> all() {
@@ -72,7 +82,11 @@ final class CollectionMethods {
     }
 
     private static void describe(RpcCall call) {
-        call.reply(Trees.object("result", call.operations().describe(call.collectionName())));
+        ObjectNode info = call.operations().describe(call.collectionName());
+        Collections.CollectionConfig config = CONFIGS.getUnchecked(info.remove("config"));
+        call.result(ReplyTrees.merge(info, Collections.CollectionInfo.newBuilder())
+                .setConfig(config)
+                .build());
     }
 
     private static void exists(RpcCall call) {
