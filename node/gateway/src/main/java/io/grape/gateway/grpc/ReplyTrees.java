@@ -14,7 +14,8 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Converts a REST result to the equivalent message; for collection and cluster descriptions.
  *
- * <p>A member that does not fit its field is left out, because tuning options are stored as REST clients sent them.
+ * <p>A member that does not fit its field is left out, because tuning options are stored as REST clients sent them. Messages are
+ * built without the check for required fields, which is slow for dynamic ones and finds none in this schema.
  */
 final class ReplyTrees {
     private ReplyTrees() {}
@@ -26,8 +27,9 @@ final class ReplyTrees {
         if (!served.equals(type)) {
             // A generated class keeps the fields that it lacks as unknown ones, which have the same encoding.
             try {
-                builder.mergeFrom(
-                        merge(tree, DynamicMessage.newBuilder(served)).build().toByteString());
+                builder.mergeFrom(merge(tree, DynamicMessage.newBuilder(served))
+                        .buildPartial()
+                        .toByteString());
             } catch (InvalidProtocolBufferException ex) {
                 throw new IllegalStateException(ex);
             }
@@ -64,7 +66,7 @@ final class ReplyTrees {
             node.forEachEntry((key, value) -> builder.addRepeatedField(
                     field,
                     merge(Trees.object("value", value).put("key", key), builder.newBuilderForField(field))
-                            .build()));
+                            .buildPartial()));
         } else if (field.isRepeated()) {
             // A null element keeps its position as an empty message.
             node.forEach(element -> value(builder, field, element.isNull() ? Trees.object() : element)
@@ -93,7 +95,7 @@ final class ReplyTrees {
                         ? value.map(Values::fromJson)
                         : value.filter(ReplyTrees::isEnabled)
                                 .map(tree -> merge(tree, parent.newBuilderForField(field))
-                                        .build());
+                                        .buildPartial());
             case BYTE_STRING -> throw new IllegalArgumentException(field + " has no JSON form");
         };
     }
