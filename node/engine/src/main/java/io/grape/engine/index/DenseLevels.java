@@ -11,7 +11,7 @@ final class DenseLevels {
     private static final int MAX_LEVEL = 255;
 
     /** A term has levels if one document in this many has it. With fewer, its postings are faster to read. */
-    private static final int DOCS_PER_POSTING = 8;
+    private static final int DOCS_PER_POSTING = 12;
 
     /** Half a level, and a margin for summing the longest query in floats. */
     private static final double ERROR_IN_LEVELS = 0.6;

@@ -104,10 +104,8 @@ final class MaxScoreSearch {
             return levels == null ? 0 : levels.error(weight);
         }
 
-        private void updateBound(int start, int end, boolean rounds) throws IOException {
-            if (rounds && levels != null) {
-                bound = Double.POSITIVE_INFINITY; // Adding all levels costs less than looking candidates up.
-            } else if (weight <= 0 || docs.docID() >= end) {
+        private void updateBound(int start, int end) throws IOException {
+            if (weight <= 0 || docs.docID() >= end) {
                 bound = 0;
                 boundThrough = -1;
             } else if (boundThrough < end - 1) {
@@ -137,20 +135,19 @@ final class MaxScoreSearch {
         double exactError = maxError(postings);
         double roundingError =
                 postings.stream().mapToDouble(Postings::roundingError).sum();
+        double boundOfLevels = postings.stream()
+                .filter(list -> list.levels != null)
+                .mapToDouble(Postings::largestProduct)
+                .sum();
         double[] boundSums = new double[lists.length + 1];
         for (int start = 0; start < maxDoc; ) {
             window.moveTo(start, Math.min(windowSize, maxDoc - start));
             int end = window.end();
             windowSize = Math.min(ScoreWindow.MAX_SIZE, 2 * windowSize);
-            // Levels do not tell whether a document is in their list, but one that is in none then misses the
-            // threshold.
-            boolean rounds = collector.threshold() > THRESHOLD_PER_ROUNDING_ERROR * (exactError + roundingError);
+            boolean rounds = roundingPays(collector.threshold(), exactError + roundingError, boundOfLevels);
             double error = exactError + (rounds ? roundingError : 0);
             double threshold = collector.threshold() - error;
-            for (Postings list : lists) {
-                list.updateBound(start, end, rounds);
-            }
-            int optional = partition(lists, boundSums, Math.min(threshold, optionalShare * threshold));
+            int optional = rounds ? 0 : partition(lists, boundSums, Math.min(threshold, optionalShare * threshold));
             long added = 0;
             for (int i = optional; i < lists.length; i++) {
                 int count = addEssential(lists[i], rounds);
@@ -172,6 +169,14 @@ final class MaxScoreSearch {
             }
             start = end;
         }
+    }
+
+    /**
+     * Levels pay if their lists weigh too much to be optional, in which case no other pruning does. The threshold is then positive,
+     * which matters because levels do not tell whether a document is in their list.
+     */
+    private static boolean roundingPays(double threshold, double error, double boundOfLevels) {
+        return threshold > THRESHOLD_PER_ROUNDING_ERROR * error && boundOfLevels > threshold / 2;
     }
 
     /** Collects those of a few documents, in ascending order, that are in some list and can reach the threshold. */
@@ -210,7 +215,10 @@ final class MaxScoreSearch {
     }
 
     /** Moves the optional lists to the front, preferring long ones, sums their bounds, and returns their number. */
-    private int partition(Postings[] lists, double[] boundSums, double threshold) {
+    private int partition(Postings[] lists, double[] boundSums, double threshold) throws IOException {
+        for (Postings list : lists) {
+            list.updateBound(window.start(), window.end());
+        }
         meter.charge((long) lists.length * IndexSegment.DOCUMENT_COST);
         Arrays.sort(lists, BY_BOUND_PER_POSTING);
         int optional = 0;
