@@ -1,6 +1,7 @@
 package io.grape.node;
 
 import io.grape.durability.checkpoint.CheckpointDirectory;
+import io.grape.platform.Writeback;
 import io.grape.store.capacity.NodeBudget;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
-import io.grape.platform.Writeback;
 import org.slf4j.LoggerFactory;
 
 /**

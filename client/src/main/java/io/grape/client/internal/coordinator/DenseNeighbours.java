@@ -24,10 +24,11 @@ record DenseNeighbours(Metric metric, int limit) {
 
     /** @param ids in ascending order, which breaks ties */
     List<DistanceMatrix.Pair> find(List<PointId> ids, List<float[]> vectors, Runnable checkDeadline) {
-        int sign = Ranking.isAscending(metric) ? 1 : -1;
-        Comparator<Neighbour> order = (a, b) -> a.score() == b.score()
-                ? Integer.compare(a.position(), b.position())
-                : sign * Float.compare(a.score(), b.score());
+        boolean isAscending = Ranking.isAscending(metric);
+        Comparator<Neighbour> order = (a, b) -> {
+            int byScore = isAscending ? Float.compare(a.score(), b.score()) : Float.compare(b.score(), a.score());
+            return byScore != 0 ? byScore : Integer.compare(a.position(), b.position());
+        };
         float[][] components = transpose(vectors);
         float[] similarities = new float[vectors.size()];
         List<PriorityQueue<Neighbour>> worstFirst = new ArrayList<>();
