@@ -226,11 +226,15 @@ public final class Simulation {
         await(cluster, "moved members to be registered", cluster::areEndpointsRegistered);
         await(cluster, "all members to catch up", cluster::isConverged);
         if (config.migrations() > 0 || config.placement().isEnabled()) {
-            // A request that was in flight during the earlier wait may have started another migration.
+            // A request that was in flight during the earlier wait may have started another migration, or a move
+            // whose former replica is still registered and has stopped applying entries.
             await(
                     cluster,
-                    "late migrations to finish",
-                    () -> cluster.migrations().isSettled() && cluster.isConverged());
+                    "late migrations and moves to finish",
+                    () -> cluster.migrations().isSettled()
+                            && (!config.placement().isEnabled()
+                                    || cluster.placement().isSettled())
+                            && cluster.isConverged());
             cluster.checkShards();
         }
         cluster.clients().getFirst().setGoal(SimClient.Goal.READ);
