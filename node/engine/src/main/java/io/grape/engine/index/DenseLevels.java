@@ -10,7 +10,10 @@ import org.apache.lucene.store.IndexInput;
 final class DenseLevels {
     private static final int MAX_LEVEL = 255;
 
-    /** A term has levels if one document in this many has it. With fewer, its postings are faster to read. */
+    /**
+     * A term has levels if one document in this many has it. With fewer, its postings are faster to read. Readers apply the same
+     * rule, so a change needs a new version of {@link SparsePostingsFormat}.
+     */
     private static final int DOCS_PER_POSTING = 12;
 
     /** Half a level, and a margin for summing the longest query in floats. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * format would pack the weights into bits, which saves little, because they use all 31. Public for Lucene's service loader.
  *
  * <table>
- * <caption>A posting list (format version 1), little-endian</caption>
+ * <caption>A posting list (format version 2), little-endian</caption>
  * <tr><th>Bytes</th><th>Content</th></tr>
  * <tr><td>1 to 5</td><td>The number of blocks</td></tr>
  * <tr><td>12 per block</td><td>Its last document, its largest frequency, and the number of postings up to its end</td></tr>
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class SparsePostingsFormat extends PostingsFormat {
     private static final String NAME = "GrapeSparse";
     private static final String EXTENSION = "weights";
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
 
     public SparsePostingsFormat() {
         super(NAME);
