@@ -21,6 +21,7 @@ public final class Names {
     public static final int MAX_VECTOR_BYTES = 200;
 
     private static final Pattern FORBIDDEN = Pattern.compile("[<>:\"/\\\\|?*\\x00\\x1F\\p{Cs}]");
+    private static final Pattern PLAIN_FOLDER = Pattern.compile("\\w[\\w.-]{0,127}");
 
     private Names() {}
 
@@ -64,7 +65,7 @@ public final class Names {
 
     /** Returns the folder of a collection's snapshots. A name may be {@code ..}, or one that a file system cannot store. */
     public static String snapshotFolder(String collection) {
-        if (collection.matches("\\w[\\w.-]{0,127}")) {
+        if (PLAIN_FOLDER.matcher(collection).matches()) {
             return collection;
         }
         try {

@@ -63,7 +63,7 @@ record SnapshotDirectory(Path configured, Path root, long minFreeBytes) {
     static SnapshotDirectory open(Path path, long minFreeBytes) throws IOException {
         DurableFile.createDirectories(path);
         var directory = new SnapshotDirectory(path.toAbsolutePath().normalize(), path.toRealPath(), minFreeBytes);
-        for (Path leftover : children(directory.createFolder(TEMPORARY))) {
+        for (Path leftover : Directories.list(directory.createFolder(TEMPORARY))) {
             Files.deleteIfExists(leftover);
         }
         return directory;
@@ -112,8 +112,12 @@ record SnapshotDirectory(Path configured, Path root, long minFreeBytes) {
 
     /** Lists a collection's snapshots by name. */
     synchronized List<SnapshotInfo> list(String collection) throws IOException {
+        Path folder = root.resolve(Names.snapshotFolder(collection));
+        if (!Files.isDirectory(folder)) {
+            return List.of();
+        }
         List<SnapshotInfo> snapshots = new ArrayList<>();
-        for (Path file : children(requireDirect(root.resolve(Names.snapshotFolder(collection))))) {
+        for (Path file : Directories.list(requireDirect(folder))) {
             if (FILE_NAME.matcher(nameOf(file)).matches() && Files.isRegularFile(file, NOFOLLOW_LINKS)) {
                 snapshots.add(describe(file));
             }
@@ -220,13 +224,6 @@ record SnapshotDirectory(Path configured, Path root, long minFreeBytes) {
                 Files.size(file),
                 Files.getLastModifiedTime(file).toInstant(),
                 hasChecksum ? Files.readString(checksum, StandardCharsets.ISO_8859_1) : null);
-    }
-
-    private static List<Path> children(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        return Directories.list(folder);
     }
 
     private static Path checksumOf(Path file) {

@@ -46,6 +46,7 @@ public final class SnapshotOperations {
     private final Principal caller;
     private final GrapeClient client;
     private final String collection;
+    private final boolean existed;
 
     /** Null unless the caller has a scoped token. */
     private final Token.@Nullable Grant grant;
@@ -70,13 +71,19 @@ public final class SnapshotOperations {
     }
 
     private SnapshotOperations(
-            Backend backend, Principal caller, GrapeClient client, String collection, List<String> aliases) {
+            Backend backend,
+            Principal caller,
+            GrapeClient client,
+            String collection,
+            List<String> aliases,
+            boolean existed) {
         Token token = caller.token();
         this.grant = token == null ? null : token.grantOn(collection, aliases);
         this.backend = backend;
         this.caller = caller;
         this.client = client;
         this.collection = collection;
+        this.existed = existed;
     }
 
     /** Resolves a name or alias; throws unless the caller may access the collection. */
@@ -85,7 +92,7 @@ public final class SnapshotOperations {
         Optional<CollectionInfo> found = client.findCollection(name);
         String collection = found.map(CollectionInfo::name).orElse(name);
         List<String> aliases = found.map(CollectionInfo::aliases).orElse(List.of());
-        var operations = new SnapshotOperations(backend, caller, client, collection, aliases);
+        var operations = new SnapshotOperations(backend, caller, client, collection, aliases, found.isPresent());
         if (!caller.mayAccess(collection, aliases) || operations.grant == Token.Grant.POINTS) {
             throw operations.deny("snapshot operations that involve " + Checks.quote(collection));
         }
@@ -95,7 +102,7 @@ public final class SnapshotOperations {
     /** Lists this node's snapshots. They outlive their collection, whose absence is an error only if there are none. */
     public List<SnapshotInfo> list() {
         List<SnapshotInfo> snapshots = run(directory -> directory.list(collection));
-        if (snapshots.isEmpty()) {
+        if (snapshots.isEmpty() && !existed) {
             client.fixedCollection(collection);
         }
         return snapshots;
