@@ -34,6 +34,7 @@ public interface LocalLink {
 
     /**
      * Lists live collections, linearizably. A node with peers declines, because a listing reports the state of the leaders.
+     * For a {@link io.grape.common.NonBlocking} thread, so does one whose listing would take long.
      *
      * @param name a name or alias, or empty for all
      * @return the listing, or null if it was declined

@@ -138,15 +138,50 @@ class LocalReadsTest {
         return task.get();
     }
 
+    private static boolean isAnsweredWithoutWaiting(Callable<Boolean> isCorrect) {
+        try {
+            assertThat(withoutWaiting(isCorrect)).isTrue();
+            return true;
+        } catch (ExecutionException | InterruptedException declined) {
+            assertThat(declined).hasMessageContaining("must not wait");
+            return false;
+        }
+    }
+
     @Test
     void threadThatMustNotWaitIsAnsweredOnlyAShortRead() throws Exception {
         CollectionClient points = start(1, 1);
         write(points, POINTS, 1);
 
-        assertThat(withoutWaiting(() -> points.retrieve(RetrieveRequest.of(3)))).hasSize(1);
+        Wait.until(
+                "the point",
+                () -> isAnsweredWithoutWaiting(
+                        () -> points.retrieve(RetrieveRequest.of(3)).size() == 1));
         assertThatThrownBy(() -> withoutWaiting(endlessRead(points))).hasMessageContaining("must not wait");
         assertThatThrownBy(() -> withoutWaiting(() -> client.collection("uncached")))
                 .hasMessageContaining("must not wait");
+    }
+
+    @Test
+    void threadThatMustNotWaitIsAnsweredOnlyAShortListing() throws Exception {
+        CollectionClient points = start(1, 8);
+        write(points, 16, 1);
+
+        // The link declines while any group has an entry to apply.
+        Wait.until(
+                "the info",
+                () -> isAnsweredWithoutWaiting(() -> points.describe().points() == 16));
+        Wait.until(
+                "the lookup",
+                () -> isAnsweredWithoutWaiting(
+                        () -> client.findCollection("missing").isEmpty()));
+        Wait.until(
+                "the listing",
+                () -> isAnsweredWithoutWaiting(() -> client.listCollections().size() == 1));
+
+        IntStream.range(0, 16).forEach(number -> client.createCollection("other-" + number, 2, Metric.DOT));
+        assertThatThrownBy(() -> withoutWaiting(client::listCollections)).hasMessageContaining("must not wait");
+        assertThat(client.listCollections()).hasSize(17);
     }
 
     @Test

@@ -73,8 +73,7 @@ record LocalRead(RequestRouter router, int collectionId, long nameHash, Consiste
 
     /** Returns the live collections with a name or alias, or all if it is empty, or null if the caller must ask through a session. */
     static ReplyDecoder.@Nullable Listing list(RequestRouter router, String name) {
-        router.checkNotPollingThread();
-        LocalLink link = router.core().localLink();
+        LocalLink link = router.core().isPollingThread() ? null : router.core().localLink();
         byte[] key = link == null ? null : router.core().keyOf(router.credential());
         LocalLink.Listing listing = link == null || key == null
                 ? null

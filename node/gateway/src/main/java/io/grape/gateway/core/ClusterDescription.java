@@ -6,6 +6,7 @@ import io.grape.client.admin.NodeStatus;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.NonBlocking;
 import io.grape.model.PointId;
 import io.grape.model.json.ShardKeyCodec;
 import io.grape.model.json.Trees;
@@ -136,6 +137,9 @@ public final class ClusterDescription {
         CollectionInfo info = collection.describe();
         List<Part> parts = new ArrayList<>();
         if (info.schema().sharding() == Sharding.BY_KEY && !limitsReads(info)) {
+            if (NonBlocking.isCurrent()) {
+                throw ApiException.unavailable("counting the points of each shard key takes too long for this thread");
+            }
             List<ShardKey> keys = collection.shardKeys();
             if (keys.size() <= MAX_LISTED_KEYS) {
                 for (ShardKey key : keys) {

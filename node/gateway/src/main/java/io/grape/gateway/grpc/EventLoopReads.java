@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when an event loop tries to answer a small retrieval itself. Waking a request thread, and then the loop again, costs
+ * Decides when an event loop tries to answer a small retrieval or a description itself. Waking a request thread, and then the loop again, costs
  * more than such a read.
  *
  * <p>The loops are {@link NonBlocking}, so an attempt never waits for another thread. It can still wait for the disk, and it

@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,16 @@ import org.jspecify.annotations.Nullable;
  * @param handler executes a call and fills in its response; may block
  */
 record Rpc(Descriptors.MethodDescriptor method, Message response, Access access, Consumer<RpcCall> handler) {
+    /** Listing snapshots is not among them, because it waits for the syncs of one that is being created. */
+    private static final Set<String> SHORT_READS = Set.of(
+            "qdrant.Points.Get",
+            "qdrant.Collections.Get",
+            "qdrant.Collections.List",
+            "qdrant.Collections.CollectionExists",
+            "qdrant.Collections.CollectionClusterInfo",
+            "qdrant.Collections.ListAliases",
+            "qdrant.Collections.ListCollectionAliases");
+
     /** Defines a method that has generated message classes. */
     static Rpc of(MethodDescriptor<?, ?> stub, Access access, Consumer<RpcCall> handler) {
         var schema = (ProtoMethodDescriptorSupplier) Objects.requireNonNull(stub.getSchemaDescriptor());
@@ -41,9 +52,9 @@ record Rpc(Descriptors.MethodDescriptor method, Message response, Access access,
         return role() != null && role() != Role.READ;
     }
 
-    /** Returns whether the method reads points by id. */
-    boolean isRetrieval() {
-        return method.getFullName().equals("qdrant.Points.Get");
+    /** Returns whether the method usually takes less time than a change of thread. */
+    boolean isShortRead() {
+        return SHORT_READS.contains(method.getFullName());
     }
 
     /** Returns how the request treats an unknown field. */

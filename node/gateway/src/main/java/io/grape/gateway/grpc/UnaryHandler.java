@@ -83,7 +83,7 @@ final class UnaryHandler extends ServerCall.Listener<UnaryHandler.Request> {
     @Override
     public void onMessage(Request request) {
         hasRequest = true;
-        if (!rpc.isRetrieval() || !loopReads.tryAnswer(request.bytes().length, () -> tryServe(request))) {
+        if (!rpc.isShortRead() || !loopReads.tryAnswer(request.bytes().length, () -> tryServe(request))) {
             backend.grpcThreads().execute(Context.current().wrap(() -> serve(request)));
         }
     }

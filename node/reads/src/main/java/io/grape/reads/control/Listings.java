@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds what a listing of collections reports, for a session or a local caller alike. Thread-safe. */
 public final class Listings {
+    /** The cost of listing one replica of a collection, in the units of a work meter. */
+    private static final long COLLECTION_COST = 4096;
+
     private Listings() {}
 
     /**
@@ -26,7 +29,8 @@ public final class Listings {
      * @param name a name or alias, or empty for all
      * @return null if the caller may not ask, or if a change of the catalog has yet to reach a data group
      */
-    public static LocalLink.@Nullable Listing ofNode(HostedGroups groups, String name, Principal caller, long timeMs) {
+    public static LocalLink.@Nullable Listing ofNode(
+            HostedGroups groups, String name, Principal caller, long timeMs, WorkMeter meter) {
         Catalog<?> catalog = groups.metadata().state().catalog();
         List<HostedGroup> dataGroups = groups.dataGroups();
         if (!mayAsk(catalog, name, caller) || !hasRevision(dataGroups, catalog.revision())) {
@@ -34,10 +38,11 @@ public final class Listings {
         }
         List<LocalLink.Listed> listed = new ArrayList<>();
         for (CollectionDescriptor collection : accessible(live(catalog, name), caller)) {
+            meter.charge(COLLECTION_COST * dataGroups.size());
             listed.add(new LocalLink.Listed(
                     collection.definition(),
                     dataGroups.stream()
-                            .map(group -> counts(group, collection.id(), timeMs, WorkMeter.UNLIMITED))
+                            .map(group -> counts(group, collection.id(), timeMs, meter))
                             .reduce(CollectionCounts.NONE, CollectionCounts::plus)));
         }
         // A change may have arrived while the points were counted.

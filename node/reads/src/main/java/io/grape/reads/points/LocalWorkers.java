@@ -26,9 +26,10 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import org.agrona.ErrorHandler;
+import org.agrona.collections.MutableLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,16 +118,31 @@ public final class LocalWorkers implements AutoCloseable {
         }
     }
 
-    /** Runs a short read on the caller's thread. Returns null instead if the workers are busy or closed. */
-    public <T> @Nullable T tryRun(Function<QueryContext, @Nullable T> read) {
+    /**
+     * Runs a short read on the caller's thread. Returns null instead if the workers are busy or closed, or if a
+     * {@link NonBlocking} thread needs more than one slice.
+     */
+    public <T> @Nullable T tryRun(BiFunction<QueryContext, WorkMeter, @Nullable T> read) {
         if (!hasCapacity() || !places.tryAcquire()) {
             return null;
         }
         try {
-            return read.apply(context);
+            return read.apply(context, NonBlocking.isCurrent() ? oneSlice() : WorkMeter.UNLIMITED);
+        } catch (GrapeException stopped) {
+            // The caller's session repeats the read, and reports any error that lasts.
+            return null;
         } finally {
             places.release();
         }
+    }
+
+    private static WorkMeter oneSlice() {
+        MutableLong chargedBytes = new MutableLong();
+        return bytes -> {
+            if (chargedBytes.addAndGet(bytes) >= QueryWorker.SLICE_BYTES) {
+                throw Lane.stopped();
+            }
+        };
     }
 
     /**

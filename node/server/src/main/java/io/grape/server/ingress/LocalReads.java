@@ -84,8 +84,8 @@ public record LocalReads(
                 || !groups.all().stream().allMatch(this::isCurrentSoleVoter)) {
             return null;
         }
-        return workers.tryRun(context ->
-                Listings.ofNode(groups, name, principal, context.expiryClock().time()));
+        return workers.tryRun((context, meter) ->
+                Listings.ofNode(groups, name, principal, context.expiryClock().time(), meter));
     }
 
     private boolean isCurrentSoleVoter(HostedGroup group) {
