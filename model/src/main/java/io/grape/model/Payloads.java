@@ -206,7 +206,7 @@ public final class Payloads {
     }
 
     /**
-     * Returns the stored form, after checking that {@link #parse} can read it.
+     * Returns the stored form of a payload that passes {@link #check}, after checking that {@link #parse} can read it.
      *
      * @param sizeCheck receives the growing size in bytes before the memory is allocated, and may throw
      * @throws JacksonException if the parser rejects a key or number that the generator has written
@@ -224,7 +224,7 @@ public final class Payloads {
         };
         JSON.writeValue(out, payload);
         byte[] json = out.toByteArray();
-        if (mayBeUnreadable(payload, json.length)) {
+        if (hasUnusualToken(payload)) {
             try (JsonParser parser = PARSERS.open(json, 0, json.length)) {
                 parser.nextToken();
                 parser.skipChildren();
@@ -235,28 +235,31 @@ public final class Payloads {
 
     /** Returns false if {@link #parse} certainly accepts the payload's stored form, which has the given size. */
     public static boolean mayBeUnreadable(ObjectNode payload, long sizeBytes) {
-        return sizeBytes > SHORT_PAYLOAD_BYTES || hasSurrogateInKey(payload);
+        return sizeBytes > SHORT_PAYLOAD_BYTES || hasUnusualToken(payload);
     }
 
-    /** The generator escapes an unpaired surrogate, and the parser rejects that in a key. */
-    private static boolean hasSurrogateInKey(JsonNode value) {
+    /** The parser limits the length of keys and numbers. It also rejects an unpaired surrogate in a key, which the generator escapes. */
+    private static boolean hasUnusualToken(JsonNode value) {
         for (Map.Entry<String, JsonNode> member : value.properties()) {
-            String key = member.getKey();
-            for (int i = 0; i < key.length(); i++) {
-                if (Character.isSurrogate(key.charAt(i))) {
-                    return true;
-                }
-            }
-            if (hasSurrogateInKey(member.getValue())) {
+            if (isUnusualKey(member.getKey()) || hasUnusualToken(member.getValue())) {
                 return true;
             }
         }
         for (int i = 0; value.isArray() && i < value.size(); i++) {
-            if (hasSurrogateInKey(value.get(i))) {
+            if (hasUnusualToken(value.get(i))) {
                 return true;
             }
         }
-        return false;
+        return value.isBigInteger() || value.isBigDecimal();
+    }
+
+    private static boolean isUnusualKey(String key) {
+        for (int i = 0; i < key.length(); i++) {
+            if (Character.isSurrogate(key.charAt(i))) {
+                return true;
+            }
+        }
+        return key.length() > SHORT_PAYLOAD_BYTES;
     }
 
     /**
