@@ -36,6 +36,11 @@ public record PayloadPath(List<Step> steps) implements Comparable<PayloadPath> {
         steps = List.copyOf(steps);
     }
 
+    /** Returns the name of the payload's top-level member in which the path starts. */
+    public String member() {
+        return ((Key) steps.getFirst()).name();
+    }
+
     /** Parses a path of at most {@link #MAX_STEPS} steps. */
     public static PayloadPath parse(String text) {
         return parse(text, MAX_STEPS);

@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntConsumer;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -303,14 +304,20 @@ final class MappedView implements StoreView {
     }
 
     @Override
-    public void forEachChangedRow(long afterSequence, IntConsumer action) {
+    public void forEachChangedRow(long afterSequence, LongPredicate ignoresRevision, IntConsumer action) {
         requireActive();
         IntStream.range(files.rows().countUpTo(StoreFiles.SEQUENCE, afterSequence), rowCount)
                 .forEach(action);
-        for (RecordTable changes : List.of(files.revisions(), files.deletions())) {
-            int end = changes.countUpTo(StoreFiles.SEQUENCE, sequence);
-            for (int i = changes.countUpTo(StoreFiles.SEQUENCE, afterSequence); i < end; i++) {
-                action.accept((int) changes.get(i, StoreFiles.ROW));
+        forEachChangedRow(files.revisions(), afterSequence, ignoresRevision, action);
+        forEachChangedRow(files.deletions(), afterSequence, _ -> false, action);
+    }
+
+    private void forEachChangedRow(RecordTable changes, long afterSequence, LongPredicate ignores, IntConsumer action) {
+        int end = changes.countUpTo(StoreFiles.SEQUENCE, sequence);
+        for (int i = changes.countUpTo(StoreFiles.SEQUENCE, afterSequence); i < end; i++) {
+            long change = changes.verify(i);
+            if (!ignores.test(RecordTable.field(change, StoreFiles.SEQUENCE))) {
+                action.accept((int) RecordTable.field(change, StoreFiles.ROW));
             }
         }
     }

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.PrimitiveIterator;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 
@@ -312,7 +313,7 @@ final class MemoryStore implements CollectionStore {
         }
 
         @Override
-        public void forEachChangedRow(long afterSequence, IntConsumer action) {
+        public void forEachChangedRow(long afterSequence, LongPredicate ignoresRevision, IntConsumer action) {
             IntStream.rangeClosed((int) afterSequence + 1, sequence)
                     .mapToObj(writes::get)
                     .flatMapToInt(write -> IntStream.of(write.row(), write.replacedRow()))

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -121,7 +122,12 @@ public interface StoreView extends AutoCloseable {
      * Reports the rows that were appended, deleted, replaced or revised after a sequence number and up to
      * this snapshot, in time proportional to their number. The order is unspecified and rows may repeat.
      */
-    void forEachChangedRow(long afterSequence, IntConsumer action);
+    default void forEachChangedRow(long afterSequence, IntConsumer action) {
+        forEachChangedRow(afterSequence, _ -> false, action);
+    }
+
+    /** Like the other overload, but may leave out the revisions whose sequence numbers pass a test. */
+    void forEachChangedRow(long afterSequence, LongPredicate ignoresRevision, IntConsumer action);
 
     /** Returns the live rows whose ids are at least the given one, in ascending unsigned order of id. */
     default RowCursor ascendingIds(long fromHigh, long fromLow, WorkMeter meter) {

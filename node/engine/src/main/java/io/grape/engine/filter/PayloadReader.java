@@ -36,7 +36,7 @@ public final class PayloadReader {
 
     /** Makes the values at {@code path} available in the payloads that are read later. */
     public PayloadReader require(PayloadPath path) {
-        members.add(((PayloadPath.Key) path.steps().getFirst()).name());
+        members.add(path.member());
         return this;
     }
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -26,6 +27,7 @@ final class IndexView {
     private final WorkMeter meter;
     private final @Nullable IndexSnapshot snapshot;
     private final BitmapCache cache;
+    private final PayloadEdits edits;
     private @Nullable RoaringBitmap stale;
 
     IndexView(
@@ -34,13 +36,15 @@ final class IndexView {
             int featureVersion,
             WorkMeter meter,
             @Nullable IndexSnapshot snapshot,
-            BitmapCache cache) {
+            BitmapCache cache,
+            PayloadEdits edits) {
         this.store = store;
         this.schema = schema;
         this.featureVersion = featureVersion;
         this.meter = meter;
         this.snapshot = snapshot;
         this.cache = cache;
+        this.edits = edits;
     }
 
     /** Computes bitmaps from the index, which must not be modified afterwards. */
@@ -72,7 +76,7 @@ final class IndexView {
     }
 
     IndexView withIndex(@Nullable IndexSnapshot other) {
-        return new IndexView(store, schema, featureVersion, meter, other, cache);
+        return new IndexView(store, schema, featureVersion, meter, other, cache, edits);
     }
 
     List<IndexSegment> segments() {
@@ -126,14 +130,19 @@ final class IndexView {
         if (stale == null) {
             stale = snapshot == null
                     ? allRows()
-                    : RoaringBitmap.or(snapshot.pending(), changedSince(snapshot.sequence()));
+                    : RoaringBitmap.or(
+                            snapshot.pending(), changedSince(snapshot.sequence(), edits.outside(snapshot.layout())));
         }
         return stale;
     }
 
     RoaringBitmap changedSince(long sequence) {
+        return changedSince(sequence, _ -> false);
+    }
+
+    private RoaringBitmap changedSince(long sequence, LongPredicate ignoresRevision) {
         RoaringBitmap changed = new RoaringBitmap();
-        store.forEachChangedRow(sequence, row -> {
+        store.forEachChangedRow(sequence, ignoresRevision, row -> {
             changed.add(row);
             meter.charge(IndexSegment.DOCUMENT_COST);
         });

@@ -30,6 +30,7 @@ public final class StoreIndex {
     private final @Nullable AutomaticIndexes automatic;
     private final VisibleRowCache visibleRows;
     private final ExpiredRowCache expiredRows = new ExpiredRowCache();
+    private final PayloadEdits edits = new PayloadEdits();
     /** Identifies the store in the cache without keeping it reachable. */
     private final Object cacheKey = new Object();
 
@@ -49,6 +50,16 @@ public final class StoreIndex {
         }
         if (automatic != null) {
             automatic.define(schema);
+        }
+    }
+
+    /**
+     * Reports that the revisions in a range of sequence numbers changed no vector, and only the given top-level members of
+     * payloads. Until those rows are indexed again, this spares filters on other members from reading them. Writer thread only.
+     */
+    public void onPayloadsEdited(long afterSequence, long lastSequence, Set<String> members) {
+        if (task != null) {
+            edits.record(afterSequence, lastSequence, members);
         }
     }
 
@@ -118,7 +129,7 @@ public final class StoreIndex {
         VisibleRows visible = visibleRows(view, schema, hidden, meter);
 
         IndexSnapshot snapshot = task == null ? null : task.acquire(view.sequence());
-        IndexView indexed = new IndexView(view, schema, featureVersion, meter, snapshot, cache);
+        IndexView indexed = new IndexView(view, schema, featureVersion, meter, snapshot, cache, edits);
         return new PayloadSearcher(this, new PayloadSearcher.Source(cacheKey, snapshot, indexed), visible);
     }
 

@@ -24,6 +24,7 @@ import io.grape.model.update.Updates;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -116,6 +117,7 @@ public final class CompiledBatch {
     private final List<Scan> scans = new ArrayList<>();
     private final IdentityHashMap<ObjectNode, byte[]> storedPayloads = new IdentityHashMap<>();
     private final Map<Bm25Tokens, IdentityHashMap<Vector.Text, Vector>> embeddings = new EnumMap<>(Bm25Tokens.class);
+    private @Nullable Set<String> editedMembers = new HashSet<>();
 
     /**
      * Compiles the operations with the meaning that they have in a feature version.
@@ -134,7 +136,31 @@ public final class CompiledBatch {
                 throw ModelException.badRequest("shrinking a shard key must be the only operation; send it alone");
             }
             add(order, null, operation);
+            addEditedMembers(Updates.unwrapped(operation));
         }
+    }
+
+    private void addEditedMembers(Update operation) {
+        Set<String> members = editedMembers;
+        if (members == null) {
+            return;
+        }
+        switch (operation) {
+            case Update.SetPayload set ->
+                members.addAll(
+                        set.key() == null
+                                ? set.payload().propertyNames()
+                                : List.of(set.key().member()));
+            case Update.DeletePayload delete -> delete.keys().forEach(path -> members.add(path.member()));
+            case Update.Increment increment -> members.add(increment.key().member());
+            case Update.Append append -> members.add(append.key().member());
+            default -> editedMembers = null;
+        }
+    }
+
+    /** Returns the top-level payload members that the operations can change, or null if they can change anything else. */
+    public @Nullable Set<String> editedMembers() {
+        return editedMembers;
     }
 
     /** Returns the feature version that defines the meaning of the operations. */

@@ -22,8 +22,11 @@ import io.grape.vectors.search.WorkMeter;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.IntIterator;
@@ -37,7 +40,7 @@ import org.roaringbitmap.RoaringBitmap;
  * acknowledged, and stopping would stop every collection. It is therefore applied to all other points, as if the damage had
  * come just after it, and reported as failed.
  *
- * <p>Apart from the request and its rows, the task holds one point and at most three bits per row. Apply thread only.
+ * <p>Apart from the request and its rows, the task holds one point, a few edited payloads and at most three bits per row. Apply thread only.
  */
 final class UpdateTask implements EntryTask {
     /** Work per slice, in bytes of payload processed. */
@@ -45,6 +48,9 @@ final class UpdateTask implements EntryTask {
 
     /** Cost of starting or finishing a point or running a step, apart from the payload. */
     private static final int STEP_COST = 64;
+
+    /** The dry run keeps its first results up to this size, so that a small update edits each payload only once. */
+    private static final int MAX_KEPT_BYTES = 128 << 10;
 
     private enum Phase {
         DRY_RUN,
@@ -68,6 +74,7 @@ final class UpdateTask implements EntryTask {
     private final ExaminedRows examined;
     private final RewriteBudget budget;
     private final List<ExpiryBatch.Expired> replacedExpired = new ArrayList<>();
+    private final Map<PointId, PointDraft> editedPayloads = new HashMap<>();
 
     private Phase phase = Phase.DRY_RUN;
     private Iterator<PointId> listedIds;
@@ -78,6 +85,7 @@ final class UpdateTask implements EntryTask {
     private @Nullable PointId errorId;
     private @Nullable DamagedPointException damage;
     private long requiredBytes;
+    private long sequenceBeforeWrite;
     private long changed;
     private int nextListedRow;
     private int inserted;
@@ -171,6 +179,11 @@ final class UpdateTask implements EntryTask {
     }
 
     private void finishWrite() {
+        Set<String> members = batch.editedMembers();
+        if (members != null) {
+            long lastSequence = collection.store().writerView().sequence();
+            collection.store().payloadIndex().onPayloadsEdited(sequenceBeforeWrite, lastSequence, members);
+        }
         writer.publish();
         state.stores().updatedBytes().addAndGet(requiredBytes);
         if (damage == null) {
@@ -204,6 +217,11 @@ final class UpdateTask implements EntryTask {
     }
 
     private void start(PointId id, StoreView view, int row) {
+        draft = editedPayloads.remove(id);
+        if (draft != null) {
+            steps = Collections.emptyIterator();
+            return;
+        }
         long version = writer.versionOf(id.high(), id.low());
         draft = new PointDraft(id, collection.schema().sharding(), view, row, version, scratch).expiringBy(expiry);
         steps = examined.isKnownMatch(row) ? batch.stepsOfSelected(draft) : batch.steps(draft);
@@ -237,6 +255,9 @@ final class UpdateTask implements EntryTask {
             if (point.effect() != PointDraft.Effect.NONE && point.row() != StoreView.NO_ROW) {
                 changedRows.add(point.row());
             }
+            if (point.effect() == PointDraft.Effect.PAYLOAD && requiredBytes <= MAX_KEPT_BYTES) {
+                editedPayloads.put(point.id(), point);
+            }
         } catch (DamagedPointException skipped) {
             damage = skipped;
         } catch (GrapeException rejection) {
@@ -267,6 +288,7 @@ final class UpdateTask implements EntryTask {
         }
         listedIds = batch.listedIds().iterator();
         rows = changedRows.getIntIterator();
+        sequenceBeforeWrite = collection.store().writerView().sequence();
         phase = Phase.WRITE;
     }
 

@@ -73,8 +73,7 @@ class CandidateScanTest {
         load(100_000, PointId::of, 10_000);
         Update edit = Update.setPayload(where(field("n").eq(0)), Map.of("seen", true));
 
-        // Once in the dry run and once to write.
-        assertThat(payloadsRead(scanned(edit), 10)).isEqualTo(20);
+        assertThat(payloadsRead(scanned(edit), 10)).isEqualTo(10);
         assertThat(payloadsRead(scanned(DELETE_ZEROS), 10)).isZero();
         RequestView late = scanned(Update.delete(where(field("n").eq(1))));
         apply(request(Update.setPayload(Selector.ids(1, 2, 3), Map.of("n", -1))));
@@ -199,7 +198,8 @@ class CandidateScanTest {
         load(10_000, _ -> PointId.of(new UUID(random.nextLong(), random.nextLong())), 1);
         RequestView fitting = scanned(Update.setPayload(where(field("n").eq(0)), Map.of("seen", true)));
         assertThat(25 * Candidates.length(fitting)).as("250,000 UUIDs").isBetween(1, MessageLimits.MAX_ENTRY_BYTES);
-        assertThat(payloadsRead(fitting, 10_000)).isEqualTo(20_000);
+        // Once in the dry run, and all but the first again to write.
+        assertThat(payloadsRead(fitting, 10_000)).isBetween(19_000L, 19_999L);
 
         Update large = Update.upsert(Point.of(1).payload(Map.of("text", "x".repeat(2 << 20))));
         RequestView full = scanned(large, large, large, large, DELETE_ZEROS);
