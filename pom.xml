@@ -172,6 +172,8 @@
                     <!-- Used only for Chronicle's thread affinity and files. This version has no library for Apple silicon. -->
                     <exclusion><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></exclusion>
                     <exclusion><groupId>net.java.dev.jna</groupId><artifactId>jna-platform</artifactId></exclusion>
+                    <!-- Used only for Chronicle's files, but generates its bindings at every start. -->
+                    <exclusion><groupId>com.github.jnr</groupId><artifactId>*</artifactId></exclusion>
                 </exclusions>
             </dependency>
             <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>

@@ -25,8 +25,8 @@ JAR_TIME = runpy.run_path(str(PROJECT / "src/grapedb/_distribution.py"))["JAR_TI
 PLATFORMS = {
     ("linux", "x86_64"): ("manylinux_2_17_x86_64", "linux.(x86_64|amd64)|x86_64-linux"),
     ("linux", "aarch64"): ("manylinux_2_17_aarch64", "linux.aarch64|aarch64-linux"),
-    ("darwin", "x86_64"): ("macosx_13_0_x86_64", "(darwin|mac|osx).(x86_64|libjffi)"),
-    ("darwin", "arm64"): ("macosx_13_0_arm64", "(darwin|mac|osx).(aarch64|libjffi)"),
+    ("darwin", "x86_64"): ("macosx_13_0_x86_64", "(darwin|mac|osx).x86_64"),
+    ("darwin", "arm64"): ("macosx_13_0_arm64", "(darwin|mac|osx).aarch64"),
 }
 NATIVE_LIBRARY = re.compile(r".*\.(so|a|dll|dylib|jnilib)")
 # Netty's own TLS and selectors, and ICU's data for other tasks than segmentation and normalization.

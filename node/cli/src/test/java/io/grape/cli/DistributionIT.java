@@ -77,7 +77,7 @@ class DistributionIT {
     @Test
     void containsNoUnusedLibraries() throws IOException {
         assertThat(fileNames(installation.resolve("lib")))
-                .noneMatch(name -> name.matches(".*(jna-|common-protos|java-util|otel|error_prone|jsr305).*"));
+                .noneMatch(name -> name.matches(".*(jna-|jnr-|common-protos|java-util|otel|error_prone|jsr305).*"));
     }
 
     @Test
