@@ -66,8 +66,7 @@ final class WarmUp {
         static Shape of(NodeConfig config, Gateway gateway) {
             boolean isReplicated = config.members().size() > 1;
             boolean hasHttpTls = gateway.httpUrl().startsWith("https:");
-            boolean hasPeerTls =
-                    !isReplicated || hasHttpTls || config.operation().security().tlsCa() != null;
+            boolean hasPeerTls = hasHttpTls || config.operation().security().tlsCa() != null;
             return new Shape(isReplicated, hasHttpTls, hasPeerTls, config.syncPolicy());
         }
 
