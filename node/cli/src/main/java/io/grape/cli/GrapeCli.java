@@ -9,7 +9,6 @@ import io.grape.model.PointId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.schema.Metric;
 import io.grape.node.RuntimeCheck;
-import io.grape.node.WipedFounderCheck;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.file.IoErrors;
@@ -169,7 +168,7 @@ public final class GrapeCli extends BaseCommand implements Runnable {
     private static int serve(Path configuration, PrintWriter out, PrintWriter err) {
         try {
             NodeConfig config = NodeConfigFile.load(configuration, System.getenv());
-            WipedFounderCheck.run(config);
+            NodeRunner.checkFounder(config);
             return NodeRunner.run(config, BootstrapPolicy.ALL_MEMBERS, out, _ -> {});
         } catch (Exception ex) {
             return reportError(ex, err);

@@ -1,7 +1,9 @@
 package io.grape.cli;
 
 import io.grape.gateway.Gateway;
+import io.grape.node.DataDirectory;
 import io.grape.node.GrapeNode;
+import io.grape.node.WipedFounderCheck;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.PythonDirectory;
 import io.grape.raft.core.BootstrapPolicy;
@@ -18,6 +20,16 @@ import java.util.stream.Collectors;
 /** Runs a node in the foreground of the current process. */
 final class NodeRunner {
     private NodeRunner() {}
+
+    /** Runs {@link WipedFounderCheck}. A new node uses its idle second for the kernel probe, the longest part of a warm-up. */
+    static void checkFounder(NodeConfig config) {
+        boolean warmsUp =
+                config.operation().http().enabled() && config.operation().warmUpSeconds() > 0;
+        if (warmsUp && !DataDirectory.isInitialized(config.dataDirectory())) {
+            var _ = Kernels.startProbe();
+        }
+        WipedFounderCheck.run(config);
+    }
 
     /**
      * Runs a node until SIGTERM, SIGINT or a failure.

@@ -6,7 +6,6 @@ import io.grape.gateway.Gateway;
 import io.grape.model.json.Trees;
 import io.grape.node.DataDirectory;
 import io.grape.node.EndpointGuard;
-import io.grape.node.WipedFounderCheck;
 import io.grape.node.config.ConfigPrinter;
 import io.grape.node.config.JoinedConfig;
 import io.grape.node.config.NodeConfig;
@@ -231,7 +230,7 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
                 .noEffectIf(port != null && port != MemberConfig.portOf(config.endpoint()), registered, "--port")
                 .noEffectIf(!hasWildcardHost() && !config.endpoint().startsWith(host + ":"), registered, "--host");
         if (!printConfig) {
-            WipedFounderCheck.run(config);
+            NodeRunner.checkFounder(config);
         }
 
         return config;
