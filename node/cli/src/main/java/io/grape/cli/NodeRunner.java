@@ -55,6 +55,10 @@ final class NodeRunner {
             if (warmsUp) {
                 warmUp(served.node(), WarmUp.Shape.of(config, gateway.get()), out);
             }
+            // Frees the buffers of the warm-up and promotes the objects of startup. Otherwise the first young
+            // collections would copy them, and pause a node that is by then ready. The launcher's heap options rely on
+            // it too.
+            System.gc();
             served.node().setWarmUpPercent(NodeHealth.WARM);
             IdleCollector.start();
             served.node().awaitShutdown();
@@ -71,9 +75,6 @@ final class NodeRunner {
             out.println("warm-up   " + percent + " %");
             out.flush();
         });
-        // Frees the buffers of the warm-up and promotes the objects of startup. Otherwise the first young
-        // collections would copy them, and pause a node that is by then ready.
-        System.gc();
         out.println("warm-up   done");
         out.flush();
     }

@@ -122,11 +122,11 @@ class LauncherTest {
                 .doesNotContain("-Xmx");
         assertThat(serve(16, "-Dkey=*"))
                 .contains("MaxRAMPercentage", "MaxGCPauseMillis", "<-Dkey=*>")
-                .doesNotContain("UseSerialGC", "-Xmn", "FreqInlineSize");
+                .doesNotContain("UseSerialGC", "NewSize", "FreqInlineSize");
         assertThat(serve(2, "-Xmx100m"))
                 .contains("<-Xmx100m>", "UseSerialGC")
                 .doesNotContain("-Xms", "MaxRAMPercentage");
-        assertThat(serve(2, "-Xms256m")).contains("ErgoHeapSizeLimit").doesNotContain("-Xms112m", "-Xmn");
+        assertThat(serve(2, "-Xms256m")).contains("ErgoHeapSizeLimit").doesNotContain("-Xms80m", "NewSize");
         assertThat(serve(2, "-XX:ActiveProcessorCount=16")).doesNotContain("UseSerialGC");
         assertThat(serve(2, "-XX:+UseZGC"))
                 .contains("UseZGC", "MaxRAMPercentage")

@@ -1,6 +1,7 @@
 package io.grape.vectors.segment;
 
 import io.grape.platform.HotPath;
+import io.grape.platform.NativeMemory;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
@@ -34,7 +35,7 @@ public final class MappedFile implements AutoCloseable {
 
     private static final int PAGE_BYTES = 4096;
     private static final ByteBuffer ZEROS =
-            ByteBuffer.allocateDirect(HUGE_PAGE_BYTES).asReadOnlyBuffer();
+            NativeMemory.allocateSparse(HUGE_PAGE_BYTES).asReadOnlyBuffer();
 
     private static final int READ_BYTES = 1 << 16;
 
