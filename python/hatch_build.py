@@ -34,10 +34,10 @@ UNUSED = re.compile(
     r"META-INF/native/.*"
     r"|com/ibm/icu/impl/data/icudata/((coll|curr|lang|rbnf|region|translit|unit|zone)/.*|[a-z]{2,3}(_[A-Z0-9]\w*)?\.res)"
 )
-# As in bin/class-cache. Adapters are machine code for the processor of the build.
+# As in bin/class-cache, but without linked classes and method profiles, which would not fit.
 RECORDER_OPTIONS = (
     "-Xmx256m -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining -XX:-AOTClassLinking "
-    "-XX:-AOTAdapterCaching -XX:AOTConfiguration=classes -Xlog:aot*=error"
+    "-XX:-AOTAdapterCaching -Dgrape.vector.bits=0 -XX:AOTConfiguration=classes -Xlog:aot*=error"
 )
 
 

@@ -294,5 +294,5 @@ class Node:
     def _failure(self) -> GrapeError:
         # The JVM reports its own failures on standard output.
         lines = "".join((self._files / name).read_text("utf-8", "replace") for name in ("node.out", "node.log")).splitlines()
-        causes = [line for line in lines if not re.match(r"\S+ INFO |WARNING: Using incubator|\s", line)]
+        causes = [line for line in lines if not re.match(r"\S+ INFO |\s", line)]
         return GrapeError(f"the node of {self.path} did not start: {'; '.join(causes[-4:])}")

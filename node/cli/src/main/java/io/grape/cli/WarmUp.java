@@ -72,7 +72,16 @@ final class WarmUp {
 
         /** Returns the number of rounds of a full warm-up. Those of a cluster are longer, and total 5,000 writes. */
         int rounds() {
-            return isReplicated ? 20 : 40;
+            if (isReplicated) {
+                return 20;
+            }
+            return hasProfiles() ? 10 : 40;
+        }
+
+        /** The launcher sets the property if its class cache has method profiles, but the JVM may still reject that cache. */
+        private static boolean hasProfiles() {
+            return Boolean.getBoolean("grape.cache.profiles")
+                    && System.getProperty("java.vm.info", "").contains("sharing");
         }
     }
 

@@ -93,26 +93,14 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "serve, true",
-        "serve --config a, true",
-        "bench micro, true",
-        "simulate, true",
-        "'', false",
-        "status, false",
-        "serv, false",
-        "help serve, false",
-        "serve --port 1 -h, false",
-        "aot-cache -V, false",
-        "bench --help, false",
-        "cluster start, false"
-    })
-    void onlyNodesAndBenchmarksEnableTheVectorApi(String command, boolean isEnabled) throws Exception {
+    @CsvSource({"serve, false", "bench micro, true", "bench --help, false", "'', false", "status, false"})
+    void onlyBenchmarksHaveTheVectorApiOnTheirCommandLine(String command, boolean isEnabled) throws Exception {
         String[] arguments = command.isEmpty() ? new String[0] : command.split(" ", -1);
         Outcome outcome = launch(root.resolve("grape"), arguments);
         assertThat(outcome.exitCode()).isEqualTo(JAVA_EXIT_CODE);
         assertThat(outcome.output().contains("<--add-modules=jdk.incubator.vector>"))
                 .isEqualTo(isEnabled);
+        assertThat(outcome.output()).contains("<--add-exports=java.base/jdk.internal.module=ALL-UNNAMED>");
     }
 
     @Test
@@ -174,8 +162,9 @@ class LauncherTest {
         assertThat(execute(List.of("sh", "-c", together, launcher.toString()), directory)
                         .output())
                 .doesNotContain("AOTCache");
-        assertThat(launch(launcher, "status").output()).contains("-XX:AOTCache=");
-        assertThat(recordings()).singleElement().asString().contains("--add-modules=jdk.incubator.vector");
+        assertThat(launch(launcher, "status").output()).contains("-XX:AOTCache=", "-Dgrape.cache.profiles=true");
+        assertThat(launch(launcher, "status", "--help").output()).doesNotContain("AOT");
+        assertThat(recordings()).singleElement().asString().doesNotContain("--add-modules");
 
         Files.writeString(jar, "changed");
         assertThat(launch(launcher, "status").output()).doesNotContain("AOT");
@@ -249,8 +238,9 @@ class LauncherTest {
         Path cache = Files.writeString(directory.resolve("classes.aot"), "shipped");
         for (String command : List.of("aot-cache", "serve")) {
             List<String> words = List.of("env", "GRAPE_AOT_CACHE=" + cache, root + "/bin/grape", command);
-            assertThat(execute(words, directory).output().contains("<-XX:AOTCache=" + cache + ">"))
-                    .isEqualTo(command.equals("serve"));
+            String output = execute(words, directory).output();
+            assertThat(output.contains("<-XX:AOTCache=" + cache + ">")).isEqualTo(command.equals("serve"));
+            assertThat(output).doesNotContain("grape.cache.profiles");
         }
         assertThat(cache).hasContent("shipped");
     }

@@ -42,7 +42,7 @@ public final class Kernels {
 
     /** Starts the probe if a store has enough points to repay its two seconds of CPU time. Allocates only the first time. */
     public static void prepareFor(long points) {
-        // Offline commands run without the Vector API, and should not be warned about it.
+        // A node reports a missing Vector API when it starts. Offline commands should not be warned about it.
         if (points >= MIN_POINTS_FOR_SIMD && isSimdSupported()) {
             var _ = startProbe();
         }

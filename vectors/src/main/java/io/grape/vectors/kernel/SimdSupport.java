@@ -10,14 +10,14 @@ final class SimdSupport {
     private static final String MODULE = "jdk.incubator.vector";
     private static final int MIN_BITS = 128;
     private static final int MAX_BITS = 512;
-    private static final boolean HAS_MODULE =
-            ModuleLayer.boot().findModule(MODULE).isPresent();
 
-    /** Tests set the property to cover widths that the machine lacks. */
-    private static final int PREFERRED_BITS = HAS_MODULE
-            ? Integer.getInteger(
-                    "grape.vector.bits", VectorShape.preferredShape().vectorBitSize())
-            : 0;
+    /** Tests cover widths that the machine lacks. With 0, the class cache is recorded without the Vector API. */
+    private static final int FORCED_BITS = Integer.getInteger("grape.vector.bits", -1);
+
+    private static final boolean HAS_MODULE =
+            FORCED_BITS != 0 && (ModuleLayer.boot().findModule(MODULE).isPresent() || loadModule());
+
+    private static final int PREFERRED_BITS = preferredBits();
 
     /** The SIMD width. It determines memory layouts and the order of summation, also for the array loops. */
     static final int VECTOR_BYTES = Integer.highestOneBit(Math.clamp(PREFERRED_BITS, MIN_BITS, MAX_BITS)) / Byte.SIZE;
@@ -29,6 +29,29 @@ final class SimdSupport {
     static final @Nullable String UNSUPPORTED_REASON = unsupportedReason();
 
     private SimdSupport() {}
+
+    /**
+     * Adds the Vector API to the running JVM, as the JDK does with the modules of an agent. The launcher does not pass {@code
+     * --add-modules}, because an incubator module in the boot layer keeps the JVM from using a cache of linked classes.
+     */
+    private static boolean loadModule() {
+        try {
+            Class.forName("jdk.internal.module.Modules")
+                    .getMethod("loadModule", String.class)
+                    .invoke(null, MODULE);
+            return true;
+        } catch (ReflectiveOperationException _) {
+            // The package is not exported, or the runtime lacks the module. The probe reports the remedy.
+            return false;
+        }
+    }
+
+    private static int preferredBits() {
+        if (!HAS_MODULE) {
+            return 0;
+        }
+        return FORCED_BITS > 0 ? FORCED_BITS : VectorShape.preferredShape().vectorBitSize();
+    }
 
     private static @Nullable String unsupportedReason() {
         if (!HAS_MODULE) {

@@ -55,8 +55,6 @@ public record ClusterSpec(int nodes, Path directory, List<String> program, Strin
         List<String> flags = JavaCommand.inheritableFlags();
         List<String> options = new ArrayList<>(
                 flags.stream().filter(flag -> flag.startsWith("-Xm")).toList());
-        // The launcher omits this for the command itself, because it makes the JVM print a warning.
-        options.add("--add-modules=jdk.incubator.vector");
         int processors = Runtime.getRuntime().availableProcessors();
         if (processors > MIN_PROCESSORS && flags.stream().noneMatch(flag -> flag.startsWith(PROCESSORS_FLAG))) {
             options.add(PROCESSORS_FLAG + Math.max(MIN_PROCESSORS, processors / Math.max(1, nodes)));
