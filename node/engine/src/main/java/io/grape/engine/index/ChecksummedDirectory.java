@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -24,10 +23,11 @@ import org.apache.lucene.store.MemorySegmentAccessInput;
 import org.apache.lucene.store.OutputStreamIndexOutput;
 import org.apache.lucene.store.RandomAccessInput;
 import org.apache.lucene.store.ReadOnceHint;
+import org.apache.lucene.util.BitUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory whose files are read in place. Each input verifies a block whenever it enters it, and Lucene creates inputs for
+ * A directory of mapped files. Each input copies and verifies a block whenever it enters it, and Lucene creates inputs for
  * each lookup, so no request relies on what an earlier one verified. Lucene itself checks its whole-file checksums only when it
  * merges, so a damaged file would otherwise change query results, and make replicas diverge on a delete by filter. Thread-safe.
  *
@@ -42,14 +42,9 @@ final class ChecksummedDirectory extends FilterDirectory {
     private static final int DATA_BYTES = 512;
     private static final int BLOCK_BYTES = DATA_BYTES + Integer.BYTES;
 
-    private static final int WINDOW_BYTES = BLOCK_BYTES << 20;
-    private static final ByteBuffer NO_WINDOW = ByteBuffer.allocate(0);
     private static final long VINT_CONTINUATION_BITS = 0x80_80_80_80_80L;
     private static final int BLOCK_SHIFT = Integer.numberOfTrailingZeros(DATA_BYTES);
-    private static final ValueLayout.OfShort SHORT =
-            ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-    private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
     /** The open files that queries may read, in the order in which they were opened. */
     private final NavigableMap<Long, MappedBlocks> openFiles = new ConcurrentSkipListMap<>();
@@ -123,9 +118,9 @@ final class ChecksummedDirectory extends FilterDirectory {
         return Math.max(0, fileLength - Math.ceilDiv(fileLength, BLOCK_BYTES) * Integer.BYTES);
     }
 
-    private static int checksum(CRC32C crc, ByteBuffer data, long blockNumber) {
+    private static int checksum(CRC32C crc, byte[] data, int length, long blockNumber) {
         crc.reset();
-        crc.update(data);
+        crc.update(data, 0, length);
         return (int) (crc.getValue() ^ blockNumber);
     }
 
@@ -159,7 +154,7 @@ final class ChecksummedDirectory extends FilterDirectory {
 
         private void finishBlock() throws IOException {
             file.writeBytes(block, used);
-            file.writeInt(checksum(new CRC32C(), ByteBuffer.wrap(block, 0, used), blockNumber++));
+            file.writeInt(checksum(new CRC32C(), block, used, blockNumber++));
             used = 0;
         }
 
@@ -181,30 +176,43 @@ final class ChecksummedDirectory extends FilterDirectory {
         private final MemorySegment memory;
         private final long blockCount;
 
-        /** The same bytes without their arena, whose reference count all threads would update for every checksum. */
-        private final MemorySegment unguarded;
-
         private long nextScrubbedBlock;
         private boolean isClosed;
 
-        @SuppressWarnings("restricted")
         MappedBlocks(IndexInput file, MemorySegment memory) {
             this.file = file;
             this.description = file.toString();
             this.memory = memory;
             this.blockCount = Math.ceilDiv(dataLength(memory.byteSize()), DATA_BYTES);
-            this.unguarded = MemorySegment.ofAddress(memory.address()).reinterpret(memory.byteSize());
         }
 
         /** Like {@link ChecksummedDirectory#scrub}, for this file. */
         synchronized long scrub(long maxBytes) throws CorruptIndexException {
-            BlockVerifier verifier = new BlockVerifier(this);
+            CRC32C crc = new CRC32C();
+            byte[] block = new byte[BLOCK_BYTES];
             long bytes = 0;
             for (; !isClosed && nextScrubbedBlock < blockCount && bytes < maxBytes; bytes += BLOCK_BYTES) {
-                verifier.verify(nextScrubbedBlock++);
+                read(nextScrubbedBlock++, block, crc);
             }
             nextScrubbedBlock = bytes == 0 ? 0 : nextScrubbedBlock;
             return bytes;
+        }
+
+        /**
+         * Copies a block and verifies the copy, because an unreadable page inside the CRC instructions would crash the JVM. The JVM
+         * reports such a page only some time later, but the target then still holds another block, whose checksum does not fit.
+         */
+        void read(long block, byte[] target, CRC32C crc) throws CorruptIndexException {
+            long offset = block * BLOCK_BYTES;
+            int length = (int) Math.min(BLOCK_BYTES, memory.byteSize() - offset) - Integer.BYTES;
+            try {
+                MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, offset, target, 0, length + Integer.BYTES);
+                if ((int) BitUtil.VH_LE_INT.get(target, length) != checksum(crc, target, length, block)) {
+                    throw new CorruptIndexException("checksum mismatch in block " + block, description);
+                }
+            } catch (InternalError ex) {
+                throw new CorruptIndexException("cannot read block " + block, description, ex);
+            }
         }
 
         @Override
@@ -215,95 +223,50 @@ final class ChecksummedDirectory extends FilterDirectory {
         }
     }
 
-    /** Verifies blocks of one file for one thread. It reuses its buffers, because allocating them costs as much as a checksum. */
-    private static final class BlockVerifier {
-        private final MappedBlocks blocks;
-        private final CRC32C crc = new CRC32C();
-        private final int[] copy = new int[1];
-
-        /** A buffer cannot span a whole file, so it starts at {@link #windowOffset}. */
-        private ByteBuffer window = NO_WINDOW;
-
-        private long windowOffset;
-
-        BlockVerifier(MappedBlocks blocks) {
-            this.blocks = blocks;
-        }
-
-        void verify(long block) throws CorruptIndexException {
-            long offset = block * BLOCK_BYTES;
-            int length = (int) Math.min(BLOCK_BYTES, blocks.memory.byteSize() - offset) - Integer.BYTES;
-            if (offset < windowOffset || offset + length > windowOffset + window.capacity()) {
-                windowOffset = offset - offset % WINDOW_BYTES;
-                long size = Math.min(WINDOW_BYTES, blocks.memory.byteSize() - windowOffset);
-                window = blocks.unguarded.asSlice(windowOffset, size).asByteBuffer();
-            }
-            int start = (int) (offset - windowOffset);
-            try {
-                int stored = storedChecksum(offset + length);
-                if (stored != checksum(crc, window.limit(start + length).position(start), block)) {
-                    throw new CorruptIndexException("checksum mismatch in block " + block, blocks.description);
-                }
-            } catch (InternalError ex) {
-                throw new CorruptIndexException("cannot read block " + block, blocks.description, ex);
-            }
-        }
-
-        /**
-         * Fails if the file is closed or truncated, which inside the CRC instructions would crash the JVM. The JVM reports an
-         * unreadable page only some time later, but a copy from it leaves its target as it was.
-         */
-        private int storedChecksum(long offset) {
-            for (int initial = 0; initial <= 1; initial++) {
-                copy[0] = initial;
-                MemorySegment.copy(blocks.memory, INT, offset, copy, 0, 1);
-                if (copy[0] != initial) {
-                    return copy[0];
-                }
-            }
-            throw new InternalError("the mapping is unreadable at byte " + offset);
-        }
-    }
-
-    /** Reads a range of a file from its mapping. Only a value that spans two blocks is assembled from its bytes. */
+    /** Reads a range of a file. Only a value near the end of a block is assembled from its bytes. */
     private static final class BlockInput extends IndexInput implements RandomAccessInput {
         private static final long NO_BLOCK = -1;
+        private static final byte[] UNUSED = {};
 
         private final MappedBlocks blocks;
-        private final MemorySegment memory;
         private final long start;
         private final long length;
         private boolean ownsFile;
         private long pointer;
         private long verifiedBlock = NO_BLOCK;
-        private @Nullable BlockVerifier verifier;
+
+        /** The verified block. Lucene never reads most of its slices and clones, so these are allocated on first use. */
+        private byte[] bytes = UNUSED;
+
+        private @Nullable CRC32C crc;
 
         BlockInput(MappedBlocks blocks, long start, long length, boolean ownsFile) {
             super(blocks.description);
             this.blocks = blocks;
-            this.memory = blocks.memory;
             this.start = start;
             this.length = length;
             this.ownsFile = ownsFile;
         }
 
-        /** Returns the offset in {@link #memory} of a position, whose block is then known to be intact. */
-        private long locate(long position, int bytes) throws IOException {
-            if (position < 0 || position > length - bytes) {
+        /** Loads the block of a position into {@link #bytes}, and returns the offset there. */
+        private int locate(long position, int count) throws IOException {
+            if (position < 0 || position > length - count) {
                 throw outside(position);
             }
             long block = (start + position) >>> BLOCK_SHIFT;
             if (block != verifiedBlock) {
                 enter(block);
             }
-            return start + position + block * Integer.BYTES;
+            return (int) (start + position) & (DATA_BYTES - 1);
         }
 
         private void enter(long block) throws CorruptIndexException {
-            if (verifier == null) {
-                verifier = new BlockVerifier(blocks);
+            if (crc == null) {
+                crc = new CRC32C();
+                bytes = new byte[BLOCK_BYTES];
             }
-            verifier.verify(block);
+            verifiedBlock = NO_BLOCK;
+            blocks.read(block, bytes, crc);
             verifiedBlock = block;
         }
 
@@ -316,40 +279,40 @@ final class ChecksummedDirectory extends FilterDirectory {
         }
 
         /** Returns the file pointer, and then advances it. */
-        private long advance(int bytes) {
-            pointer += bytes;
-            return pointer - bytes;
+        private long advance(int count) {
+            pointer += count;
+            return pointer - count;
         }
 
         @Override
         public byte readByte(long position) throws IOException {
-            return memory.get(ValueLayout.JAVA_BYTE, locate(position, Byte.BYTES));
+            int offset = locate(position, Byte.BYTES);
+            return bytes[offset];
         }
 
         @Override
         public short readShort(long position) throws IOException {
-            return restOfBlock(position) < Short.BYTES
-                    ? (short) assemble(position, Short.BYTES)
-                    : memory.get(SHORT, locate(position, Short.BYTES));
+            return (short) read(position, Short.BYTES);
         }
 
         @Override
         public int readInt(long position) throws IOException {
-            return restOfBlock(position) < Integer.BYTES
-                    ? (int) assemble(position, Integer.BYTES)
-                    : memory.get(INT, locate(position, Integer.BYTES));
+            return (int) read(position, Integer.BYTES);
         }
 
         @Override
         public long readLong(long position) throws IOException {
-            return restOfBlock(position) < Long.BYTES
-                    ? assemble(position, Long.BYTES)
-                    : memory.get(LONG, locate(position, Long.BYTES));
+            return read(position, Long.BYTES);
         }
 
-        private long assemble(long position, int bytes) throws IOException {
+        /** Returns a value in the lowest {@code count} bytes. The others are unspecified. */
+        private long read(long position, int count) throws IOException {
+            if (restOfBlock(position) >= Long.BYTES) {
+                int offset = locate(position, count);
+                return (long) BitUtil.VH_LE_LONG.get(bytes, offset);
+            }
             long value = 0;
-            for (int i = 0; i < bytes; i++) {
+            for (int i = 0; i < count; i++) {
                 value |= Byte.toUnsignedLong(readByte(position + i)) << (i * Byte.SIZE);
             }
             return value;
@@ -359,8 +322,8 @@ final class ChecksummedDirectory extends FilterDirectory {
         public void readBytes(long position, byte[] target, int offset, int count) throws IOException {
             for (int done = 0; done < count; ) {
                 int part = Math.min(count - done, restOfBlock(position + done));
-                MemorySegment.copy(
-                        memory, ValueLayout.JAVA_BYTE, locate(position + done, part), target, offset + done, part);
+                int from = locate(position + done, part);
+                System.arraycopy(bytes, from, target, offset + done, part);
                 done += part;
             }
         }
@@ -391,11 +354,11 @@ final class ChecksummedDirectory extends FilterDirectory {
             if (restOfBlock(pointer) < Long.BYTES || pointer > length - Long.BYTES) {
                 return super.readVInt();
             }
-            long bytes = memory.get(LONG, locate(pointer, Long.BYTES));
-            int count = Long.numberOfTrailingZeros(~bytes & VINT_CONTINUATION_BITS) / Byte.SIZE + 1;
+            long encoded = read(pointer, Long.BYTES);
+            int count = Long.numberOfTrailingZeros(~encoded & VINT_CONTINUATION_BITS) / Byte.SIZE + 1;
             int value = 0;
             for (int i = 0; i < count; i++) {
-                value |= ((int) (bytes >>> (i * Byte.SIZE)) & Byte.MAX_VALUE) << (i * (Byte.SIZE - 1));
+                value |= ((int) (encoded >>> (i * Byte.SIZE)) & Byte.MAX_VALUE) << (i * (Byte.SIZE - 1));
             }
             pointer += count;
             return value;
@@ -413,8 +376,8 @@ final class ChecksummedDirectory extends FilterDirectory {
                 if (part == 0) {
                     target[offset + done++] = readInt();
                 } else {
-                    int bytes = part * Integer.BYTES;
-                    MemorySegment.copy(memory, INT, locate(advance(bytes), bytes), target, offset + done, part);
+                    int from = locate(advance(part * Integer.BYTES), part * Integer.BYTES);
+                    MemorySegment.copy(MemorySegment.ofArray(bytes), INT, from, target, offset + done, part);
                     done += part;
                 }
             }
@@ -440,7 +403,7 @@ final class ChecksummedDirectory extends FilterDirectory {
 
         /** Does nothing, because every reader needs the bytes right after announcing them. */
         @Override
-        public void prefetch(long offset, long bytes) {}
+        public void prefetch(long offset, long count) {}
 
         @Override
         public Optional<Boolean> isLoaded() {
@@ -458,7 +421,8 @@ final class ChecksummedDirectory extends FilterDirectory {
             BlockInput copy = (BlockInput) super.clone();
             copy.ownsFile = false;
             copy.verifiedBlock = NO_BLOCK;
-            copy.verifier = null;
+            copy.bytes = UNUSED;
+            copy.crc = null;
             return copy;
         }
 
