@@ -30,6 +30,9 @@ final class MaxScoreSearch {
     /** Rounded magnitudes are used once the threshold is this many times their error, which one huge weight can prevent. */
     private static final int THRESHOLD_PER_ROUNDING_ERROR = 16;
 
+    /** If a filter leaves at most one document in this many, only their scores are compared with the threshold. */
+    private static final int DOCS_PER_WANTED_DOC = 8;
+
     private static final double SHARE_STEP = 1.25;
 
     private static final Comparator<Postings> BY_BOUND_PER_POSTING =
@@ -49,6 +52,9 @@ final class MaxScoreSearch {
 
         /** Receives a score that is within {@code error} of the sum of its products in any order. */
         void collect(int doc, double score, double error) throws IOException;
+
+        /** Returns a superset of the wanted documents in ascending order, or null if it would exceed a size or be slow to list. */
+        int @Nullable [] wantedDocs(long maxCount) throws IOException;
     }
 
     /** Decodes term frequencies into values that are not negative. */
@@ -139,6 +145,7 @@ final class MaxScoreSearch {
                 .filter(list -> list.levels != null)
                 .mapToDouble(Postings::largestProduct)
                 .sum();
+        int[] wanted = collector.wantedDocs(Math.min(countPostings(postings), maxDoc / DOCS_PER_WANTED_DOC));
         double[] boundSums = new double[lists.length + 1];
         for (int start = 0; start < maxDoc; ) {
             window.moveTo(start, Math.min(windowSize, maxDoc - start));
@@ -154,7 +161,7 @@ final class MaxScoreSearch {
                 meter.charge((long) count * IndexSegment.DOCUMENT_COST);
                 added += count;
             }
-            int count = window.findCandidates(threshold - boundSums[optional], added);
+            int count = window.findCandidates(threshold - boundSums[optional], added, wanted);
             if (optional > 0) {
                 boolean areTooMany =
                         (long) count * POSTINGS_PER_LOOKUP * maxDoc > lists[optional - 1].length * (end - start);
@@ -164,11 +171,14 @@ final class MaxScoreSearch {
                 count = addOptional(lists[i], count, threshold - boundSums[i]);
             }
             for (int i = 0; i < count; i++) {
-                int slot = window.candidate(i);
-                collector.collect(start + slot, window.take(slot), error);
+                collector.collect(window.doc(i), window.score(i), error);
             }
             start = end;
         }
+    }
+
+    static long countPostings(List<Postings> lists) {
+        return lists.stream().mapToLong(list -> list.length).sum();
     }
 
     /**
@@ -252,12 +262,11 @@ final class MaxScoreSearch {
         meter.charge((long) count * IndexSegment.DOCUMENT_COST);
         int kept = 0;
         for (int i = 0; i < count; i++) {
-            int slot = window.candidate(i);
-            int doc = window.start() + slot;
-            if (list.advance(doc) == doc) {
-                window.addToCandidate(slot, list.product(list.docs.freq()));
+            int doc = window.doc(i);
+            double score = window.score(i) + (list.advance(doc) == doc ? list.product(list.docs.freq()) : 0);
+            if (score >= minScore) {
+                window.setCandidate(kept++, doc, score);
             }
-            kept = window.keep(slot, minScore, kept);
         }
         return kept;
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import org.apache.lucene.store.DataInput;
 import org.apache.lucene.util.BitUtil;
+import org.jspecify.annotations.Nullable;
 
 /** The partial scores of a range of documents, and the candidates among them. A slot is a document's offset in the range. */
 final class ScoreWindow {
@@ -12,12 +13,16 @@ final class ScoreWindow {
     /** With at least one posting for this many slots, comparing every score is faster than finding the scored slots. */
     private static final int SLOTS_PER_POSTING = 4;
 
+    private static final int FIRST_CAPACITY = 128;
+
     private final double[] scores = new double[MAX_SIZE];
 
     /** With a bit per slot, each posting of a dense list would wait for the previous one's store to the same word. */
     private final byte[] isScored = new byte[MAX_SIZE];
 
-    private final int[] candidates = new int[MAX_SIZE];
+    private int[] candidateDocs = new int[FIRST_CAPACITY];
+    private double[] candidateScores = new double[FIRST_CAPACITY];
+    private int candidates;
 
     /** Four levels per element, and for each of the four places the sums of its products. Empty until they are needed. */
     private int[] levels = {};
@@ -27,7 +32,7 @@ final class ScoreWindow {
     private int start;
     private int end;
 
-    /** Moves the window, after every score has been dropped or taken. It must start at a multiple of four to add levels. */
+    /** Moves the window, after its candidates have been found. It must start at a multiple of four to add levels. */
     void moveTo(int firstDoc, int size) {
         start = firstDoc;
         end = firstDoc + size;
@@ -78,57 +83,75 @@ final class ScoreWindow {
         hasLevelSums = false;
     }
 
-    /** Adds to the score of a slot that is already a candidate. */
-    void addToCandidate(int slot, double product) {
-        scores[slot] += product;
-    }
-
     /**
-     * Makes candidates of the slots that were scored and reach a minimum, and returns their number.
+     * Makes candidates of the documents that were scored and reach a minimum, clears the window, and returns their number.
      *
      * @param postings how many products were added, including those of levels
+     * @param wanted the only documents that can be candidates, in ascending order, or null for all
      */
-    int findCandidates(double minScore, long postings) {
-        int count = 0;
+    int findCandidates(double minScore, long postings, int @Nullable [] wanted) {
         int size = end - start;
+        candidates = 0;
         if (hasLevelSums) {
             moveLevelSumsToScores();
         }
-        if (minScore > 0 && postings * SLOTS_PER_POSTING >= size) {
-            for (int slot = 0; slot < size; slot++) {
-                count = keep(slot, minScore, count);
+        if (wanted != null) {
+            int found = Arrays.binarySearch(wanted, start);
+            for (int i = found < 0 ? -found - 1 : found; i < wanted.length && wanted[i] < end; i++) {
+                if (minScore > 0 || isScored[wanted[i] - start] != 0) {
+                    offer(wanted[i] - start, minScore);
+                }
             }
-            Arrays.fill(isScored, 0, size, (byte) 0);
-            return count;
+        } else if (minScore > 0 && postings * SLOTS_PER_POSTING >= size) {
+            for (int slot = 0; slot < size; slot++) {
+                offer(slot, minScore);
+            }
+        } else {
+            offerAndClearScored(minScore);
+            return candidates;
         }
-        for (int first = 0; first < size; first += Long.BYTES) {
+        Arrays.fill(scores, 0, size, 0);
+        Arrays.fill(isScored, 0, size, (byte) 0);
+        return candidates;
+    }
+
+    private void offerAndClearScored(double minScore) {
+        for (int first = 0; first < end - start; first += Long.BYTES) {
             for (long flags = (long) BitUtil.VH_LE_LONG.get(isScored, first); flags != 0; flags &= flags - 1) {
-                count = keep(first + Long.numberOfTrailingZeros(flags) / Byte.SIZE, minScore, count);
+                int slot = first + Long.numberOfTrailingZeros(flags) / Byte.SIZE;
+                offer(slot, minScore);
+                scores[slot] = 0;
             }
             BitUtil.VH_LE_LONG.set(isScored, first, 0L);
         }
-        return count;
     }
 
-    /** Returns the slot of a candidate. */
-    int candidate(int index) {
-        return candidates[index];
-    }
-
-    /** Appends a slot to {@code count} candidates or drops its score, and returns their new number. */
-    int keep(int slot, double minScore, int count) {
-        if (scores[slot] < minScore) {
-            scores[slot] = 0;
-            return count;
+    private void offer(int slot, double minScore) {
+        if (scores[slot] >= minScore) {
+            append(slot);
         }
-        candidates[count] = slot;
-        return count + 1;
     }
 
-    /** Returns and clears the score of a slot. */
-    double take(int slot) {
-        double score = scores[slot];
-        scores[slot] = 0;
-        return score;
+    private void append(int slot) {
+        if (candidates == candidateDocs.length) {
+            candidateDocs = Arrays.copyOf(candidateDocs, 2 * candidates);
+            candidateScores = Arrays.copyOf(candidateScores, 2 * candidates);
+        }
+        candidateDocs[candidates] = start + slot;
+        candidateScores[candidates++] = scores[slot];
+    }
+
+    int doc(int candidate) {
+        return candidateDocs[candidate];
+    }
+
+    double score(int candidate) {
+        return candidateScores[candidate];
+    }
+
+    /** Overwrites a candidate, so that the caller can keep some of them in place. */
+    void setCandidate(int candidate, int doc, double score) {
+        candidateDocs[candidate] = doc;
+        candidateScores[candidate] = score;
     }
 }

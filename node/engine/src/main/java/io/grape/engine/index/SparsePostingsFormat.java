@@ -45,6 +45,9 @@ public final class SparsePostingsFormat extends PostingsFormat {
     private static final String EXTENSION = "weights";
     private static final int VERSION = 2;
 
+    /** A third of Lucene's default, because a query looks up dozens of terms, and decodes each one's block up to that term. */
+    private static final int MIN_TERMS_PER_BLOCK = 8;
+
     public SparsePostingsFormat() {
         super(NAME);
     }
@@ -55,10 +58,7 @@ public final class SparsePostingsFormat extends PostingsFormat {
         IndexOutput file = state.directory.createOutput(name, state.context);
         try {
             return new Lucene103BlockTreeTermsWriter(
-                    state,
-                    new Writer(file, state.segmentInfo.maxDoc()),
-                    Lucene103BlockTreeTermsWriter.DEFAULT_MIN_BLOCK_SIZE,
-                    Lucene103BlockTreeTermsWriter.DEFAULT_MAX_BLOCK_SIZE);
+                    state, new Writer(file, state.segmentInfo.maxDoc()), MIN_TERMS_PER_BLOCK, 2 * MIN_TERMS_PER_BLOCK);
         } catch (IOException | RuntimeException ex) {
             IOUtils.closeWhileHandlingException(file);
             throw ex;

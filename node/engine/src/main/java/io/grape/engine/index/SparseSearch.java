@@ -6,6 +6,7 @@ import io.grape.vectors.model.Row;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntConsumer;
 import org.agrona.collections.Hashing;
@@ -35,6 +36,9 @@ final class SparseSearch {
 
     private static final int SLOTS_PER_TERM = 32;
     private static final int MAX_SPREAD_TERMS = 128;
+
+    private static final Comparator<IndexSegment> LARGEST_FIRST =
+            Comparator.comparingInt(segment -> -segment.reader().maxDoc());
 
     private final IndexView view;
     private final Column column;
@@ -135,35 +139,42 @@ final class SparseSearch {
         RoaringBitmap remaining = selection.candidates();
         if (query.indices().length <= MaxScoreSearch.MAX_POSTING_LISTS
                 && remaining.cardinalityExceeds(view.store().size() / MIN_SELECTIVITY_DIVISOR)
-                && (selection.isAll() || hasFewerPostings(query, remaining))) {
-            MaxScoreSearch search = new MaxScoreSearch(view.meter());
-            for (IndexSegment segment : view.segments()) {
-                search.search(
-                        open(segment, query),
-                        segment.reader().maxDoc(),
-                        top.collector(segment, remaining, false, offerStored));
-            }
-            top.resolve(offerStored);
+                && searchPostings(query, remaining, selection.isAll(), top, offerStored)) {
             remaining.and(view.staleRows());
         }
         view.forEachLive(remaining, offerStored);
         return top.bestFirst();
     }
 
-    /** Returns whether the query's postings cost less to read than the vectors of some rows. */
-    private boolean hasFewerPostings(Vector.Sparse query, RoaringBitmap rows) throws IOException {
-        long[] postings = {0};
-        long storedTerms = 0;
-        for (IndexSegment segment : view.segments()) {
-            forEachTerm(segment, query.indices(), (_, term, _, _) -> postings[0] += term.docFreq());
-            for (SparseField weights : weightFields) {
-                storedTerms += segment.reader().getSumDocFreq(weights.name());
+    /** Offers those of the rows that are current, or returns false if their vectors cost less to read than the postings. */
+    private boolean searchPostings(
+            Vector.Sparse query, RoaringBitmap rows, boolean areAll, TopScores top, IntConsumer offerStored)
+            throws IOException {
+        MaxScoreSearch search = new MaxScoreSearch(view.meter());
+        boolean isDecided = areAll;
+        // The largest segment stands for all in the decision, and gives the others a high threshold.
+        for (IndexSegment segment :
+                view.segments().stream().sorted(LARGEST_FIRST).toList()) {
+            List<MaxScoreSearch.Postings> lists = open(segment, query);
+            if (!isDecided && MaxScoreSearch.countPostings(lists) >= costOfVectors(segment, rows)) {
+                return false;
             }
+            isDecided = true;
+            search.search(lists, segment.reader().maxDoc(), top.collector(segment, rows, false, offerStored));
         }
-        return postings[0]
-                < rows.getLongCardinality()
-                        * (POSTINGS_PER_ROW
-                                + storedTerms / Math.max(1, view.store().size()));
+        top.resolve(offerStored);
+        return true;
+    }
+
+    /** Estimates, in postings, the cost of reading a segment's share of the vectors of some rows. */
+    private double costOfVectors(IndexSegment segment, RoaringBitmap rows) throws IOException {
+        long cost = (long) POSTINGS_PER_ROW * segment.reader().maxDoc();
+        for (SparseField weights : weightFields) {
+            cost += segment.reader().getSumDocFreq(weights.name());
+        }
+        return (double) cost
+                * rows.getLongCardinality()
+                / Math.max(1, view.store().size());
     }
 
     private void offerStored(int row, Vector.Sparse query, Int2IntHashMap positions, TopScores top) {

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntConsumer;
 import org.apache.lucene.util.NumericUtils;
+import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /** The selected rows with the highest scores so far, which it rounds to floats. Not thread-safe. */
@@ -48,6 +49,16 @@ final class TopScores {
             public double threshold() {
                 // A slightly lower score can round to a tie, and win it by its id.
                 return Math.nextDown(Math.max(worstScore(top), worstScore(lowerBounds)));
+            }
+
+            @Override
+            public int @Nullable [] wantedDocs(long maxCount) throws IOException {
+                long first = segment.firstRow();
+                boolean areFew = first >= 0
+                        && candidates.rangeCardinality(
+                                        first, first + segment.reader().maxDoc())
+                                <= maxCount;
+                return areFew ? segment.docsOf(candidates) : null;
             }
 
             @Override

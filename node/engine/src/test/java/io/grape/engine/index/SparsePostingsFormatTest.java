@@ -67,9 +67,8 @@ class SparsePostingsFormatTest {
         for (int start = 0; start < DOCS; start = window.end()) {
             window.moveTo(start, 1 + start % ScoreWindow.MAX_SIZE);
             count += postings.addProducts(1, window);
-            for (int i = window.findCandidates(0, 0) - 1; i >= 0; i--) {
-                int slot = window.candidate(i);
-                found.put(start + slot, SparseField.frequency((float) window.take(slot)));
+            for (int i = window.findCandidates(0, 0, null) - 1; i >= 0; i--) {
+                found.put(window.doc(i), SparseField.frequency((float) window.score(i)));
             }
         }
         assertThat(found).isEqualTo(expected);
