@@ -10,6 +10,7 @@ import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.RecordedModel;
 import io.grape.shards.health.ClusterHealth;
 import io.grape.shards.health.ShardView;
@@ -40,9 +41,12 @@ final class CollectionDescription {
             .maximumSize(256)
             .build(CacheLoader.from(CollectionDescription::config));
 
+    private static final LoadingCache<PayloadIndex, ObjectNode> INDEX_PARAMS =
+            CacheBuilder.newBuilder().weakKeys().build(CacheLoader.from(SchemaRequests::givenParams));
+
     private CollectionDescription() {}
 
-    /** Returns a tree whose {@code config} is shared, and must not be modified. */
+    /** Returns a tree whose {@code config} and index {@code params} are shared, and must not be modified. */
     static ObjectNode of(CollectionClient collection, GrapeClient client, @Nullable ShardView shards) {
         CollectionInfo info = collection.describe();
         long vectors = info.points() * info.schema().columns().size();
@@ -66,7 +70,7 @@ final class CollectionDescription {
             ObjectNode entry = indexes.putObject(path.toString())
                     .set("data_type", Trees.scalar(index.type()))
                     .put("points", points.next());
-            ObjectNode params = SchemaRequests.givenParams(index);
+            ObjectNode params = INDEX_PARAMS.getUnchecked(index);
             if (!params.isEmpty()) {
                 entry.set("params", params);
             }

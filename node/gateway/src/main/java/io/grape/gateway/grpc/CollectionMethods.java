@@ -25,6 +25,13 @@ final class CollectionMethods {
             .build(CacheLoader.from(tree -> ReplyTrees.merge(tree, Collections.CollectionConfig.newBuilder())
                     .build()));
 
+    /** Payload indexes without their counts of points. Most collections share a few definitions. */
+    private static final LoadingCache<JsonNode, Collections.PayloadSchemaInfo> INDEXES = CacheBuilder.newBuilder()
+            .maximumSize(256)
+            .softValues()
+            .build(CacheLoader.from(tree -> ReplyTrees.merge(tree, Collections.PayloadSchemaInfo.newBuilder())
+                    .build()));
+
     private CollectionMethods() {}
 
     static List<Rpc> all() {
@@ -84,9 +91,16 @@ final class CollectionMethods {
     private static void describe(RpcCall call) {
         ObjectNode info = call.operations().describe(call.collectionName());
         Collections.CollectionConfig config = CONFIGS.getUnchecked(info.remove("config"));
-        call.result(ReplyTrees.merge(info, Collections.CollectionInfo.newBuilder())
-                .setConfig(config)
-                .build());
+        JsonNode indexes = info.remove("payload_schema");
+        var result =
+                ReplyTrees.merge(info, Collections.CollectionInfo.newBuilder()).setConfig(config);
+        indexes.forEachEntry((path, index) -> {
+            long points = ((ObjectNode) index).remove("points").longValue();
+            result.putPayloadSchema(
+                    path,
+                    INDEXES.getUnchecked(index).toBuilder().setPoints(points).build());
+        });
+        call.result(result.build());
     }
 
     private static void exists(RpcCall call) {
