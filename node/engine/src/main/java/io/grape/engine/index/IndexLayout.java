@@ -1,5 +1,6 @@
 package io.grape.engine.index;
 
+import io.grape.model.PayloadPath;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.VectorColumn;
@@ -8,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.lucene.document.IntPoint;
 import org.apache.lucene.util.BytesRef;
 
@@ -44,6 +46,10 @@ record IndexLayout(Map<FieldKey, IndexedField> fields, List<Integer> sparseColum
     /** Returns the term for one index of a sparse vector. */
     static BytesRef sparseTerm(int index) {
         return IntPoint.pack(index);
+    }
+
+    Stream<PayloadPath> paths() {
+        return fields.keySet().stream().map(FieldKey::path);
     }
 
     boolean isEmpty() {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -131,13 +132,26 @@ final class IndexView {
             stale = snapshot == null
                     ? allRows()
                     : RoaringBitmap.or(
-                            snapshot.pending(), changedSince(snapshot.sequence(), edits.outside(snapshot.layout())));
+                            snapshot.pending(),
+                            changedSince(snapshot.sequence(), edits.outside(snapshot.layout()::paths)));
         }
         return stale;
     }
 
     RoaringBitmap changedSince(long sequence) {
         return changedSince(sequence, _ -> false);
+    }
+
+    /** Like the other overload, but may leave out rows whose changes cannot affect a filter. */
+    RoaringBitmap changedSince(long sequence, Filter filter) {
+        return changedSince(sequence, edits.outside(() -> paths(filter)));
+    }
+
+    /** The conditions within a nested one read only the values at its path. */
+    private static Stream<PayloadPath> paths(Filter filter) {
+        return filter instanceof Filter.OnField condition
+                ? Stream.of(condition.path())
+                : filter.children().stream().flatMap(IndexView::paths);
     }
 
     private RoaringBitmap changedSince(long sequence, LongPredicate ignoresRevision) {

@@ -1,15 +1,18 @@
 package io.grape.engine.index;
 
+import io.grape.model.PayloadPath;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Remembers which top-level payload members a store's latest revisions have changed. An index that has none of those members
- * still describes the revised rows, so a filter need not read them. Forgetting a revision costs only that read.
+ * Remembers which top-level payload members a store's latest revisions have changed. An index or a cached result that depends
+ * on none of those members still describes the revised rows, so a filter need not read them. Forgetting a revision costs only that read.
  *
  * <p>The store's writer records, and any thread reads.
  */
@@ -29,9 +32,8 @@ final class PayloadEdits {
             return sequence > afterSequence && sequence <= lastSequence;
         }
 
-        boolean affects(IndexLayout layout) {
-            return layout.fields().keySet().stream()
-                    .anyMatch(key -> memberHashes.contains(key.path().member().hashCode()));
+        boolean affectsAny(Stream<PayloadPath> paths) {
+            return paths.anyMatch(path -> memberHashes.contains(path.member().hashCode()));
         }
     }
 
@@ -53,8 +55,8 @@ final class PayloadEdits {
         }
     }
 
-    /** Returns a test, for one thread, of whether the revision with a sequence number is known to change nothing in a layout. */
-    LongPredicate outside(IndexLayout layout) {
+    /** Returns a test, for one thread, of whether the revision with a sequence number is known to change none of some paths. */
+    LongPredicate outside(Supplier<Stream<PayloadPath>> paths) {
         return new LongPredicate() {
             private Run run = Run.NONE;
             private boolean isOutside;
@@ -64,7 +66,7 @@ final class PayloadEdits {
                 if (!run.contains(sequence)) {
                     Map.Entry<Long, Run> before = runs.lowerEntry(sequence);
                     run = before == null ? Run.NONE : before.getValue();
-                    isOutside = run.contains(sequence) && !run.affects(layout);
+                    isOutside = run.contains(sequence) && !run.affectsAny(paths.get());
                 }
                 return isOutside;
             }

@@ -113,7 +113,7 @@ public final class PayloadSearcher implements AutoCloseable {
             return RowSelection.of(source.view, visible);
         }
         if (isCacheable() && owner.cache().get(cacheScope(), filter) instanceof Result cached && isReusable(cached)) {
-            RoaringBitmap changed = source.view.changedSince(cached.sequence());
+            RoaringBitmap changed = source.view.changedSince(cached.sequence(), filter);
             changed.or(cached.expired());
             changed.or(visible.expired());
             RoaringBitmap kept = changed.isEmpty() ? cached.rows() : RoaringBitmap.andNot(cached.rows(), changed);

@@ -92,6 +92,18 @@ class EditedMembersTest {
     }
 
     @Test
+    void cachedResultOutlastsEditsOfOtherMembers() {
+        Filter unindexed = Filter.not(field("views").eq(1));
+        assertThat(matches(unindexed, payloadIndex()).getCardinality()).isEqualTo(POINTS);
+
+        apply(Update.setPayload(Selector.where(Filter.all()), Map.of("n", 7)));
+        apply(Update.increment(Selector.ids(1, 2), "views", 1));
+
+        assertThat(matches(unindexed, payloadIndex()).getCardinality()).isEqualTo(POINTS - 2);
+        assertThat(payloadsRead).isEqualTo(2);
+    }
+
+    @Test
     void filtersMatchWhatAScanMatches() {
         long seed = Long.getLong("grape.test.seed", 1);
         Random random = new Random(seed);
@@ -103,9 +115,9 @@ class EditedMembersTest {
             if (write < 100 && random.nextInt(40) == 0) {
                 index();
             }
-            String path = List.of("n", "inner.n", "list").get(random.nextInt(3));
-            // A filter that repeats would be answered from the cache.
-            Filter filter = field(path).gte(random.nextDouble(4));
+            String path = List.of("n", "inner.n", "list", "views").get(random.nextInt(4));
+            // Whole numbers repeat, and so are answered from the cache.
+            Filter filter = field(path).gte(random.nextBoolean() ? random.nextInt(4) : random.nextDouble(4));
 
             assertThat(matches(filter, payloadIndex()))
                     .as("seed %d, write %d", seed, write)
