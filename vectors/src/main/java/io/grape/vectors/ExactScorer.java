@@ -123,7 +123,7 @@ final class ExactScorer {
     void collectRange(int from, int to) {
         int end = Math.min(to, view.rowCount());
         int first = Math.max(from, vectors.firstRow());
-        if (filter != null && filter.isExact() && filter.estimate() <= view.rowCount() / SPARSE_DIVISOR) {
+        if (filter != null && hasSparseFilter()) {
             collectMatches(filter.rows(), first, end);
             return;
         }
@@ -139,6 +139,12 @@ final class ExactScorer {
             }
             first += count;
         }
+    }
+
+    /** Returns whether it is faster to list the filter's matches than to test the competitive rows. */
+    @HotPath
+    boolean hasSparseFilter() {
+        return filter != null && filter.isExact() && filter.estimate() <= view.rowCount() / SPARSE_DIVISOR;
     }
 
     @HotPath
@@ -193,6 +199,18 @@ final class ExactScorer {
             return Float.NEGATIVE_INFINITY;
         }
         return metric == Metric.EUCLIDEAN ? (float) Math.sqrt(value) : value;
+    }
+
+    /** Returns whether k rows are collected. */
+    @HotPath
+    boolean isFull() {
+        return topK.isFull();
+    }
+
+    /** Returns the worst competitive score, negated if larger ones are nearer. */
+    @HotPath
+    float worstKey() {
+        return topK.threshold();
     }
 
     /** Returns the largest competitive distance. Until k rows are collected, only the score limit bounds it. */

@@ -106,7 +106,9 @@ public final class GraphIndexer implements AutoCloseable {
                 }
                 workCount += done;
             }
-            return maintenance == null ? workCount : workCount + maintenance.doWork(limit);
+            return maintenance == null
+                    ? workCount
+                    : workCount + maintenance.doWork(limit) + graph.bounds().doWork();
         } finally {
             pin.leave();
         }

@@ -1,6 +1,7 @@
 package io.grape.vectors;
 
 import io.grape.platform.HotPath;
+import io.grape.vectors.graph.CodeBounds;
 import io.grape.vectors.graph.GraphSearcher;
 import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.graph.UnreachableNodes;
@@ -14,8 +15,8 @@ import org.roaringbitmap.ContainerPointer;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Chooses and runs the strategy of an approximate search. {@link CandidateRescorer}, {@link TieCollector} and
- * {@link RowScanner} pass the rows that may be competitive to an {@link ExactScorer}.
+ * Chooses and runs the strategy of a search. {@link CandidateRescorer}, {@link TieCollector}, {@link RowScanner} and
+ * {@link BoundedScan} pass the rows that may be competitive to an {@link ExactScorer}.
  *
  * <p>The {@link SearchPlanner} assumes that matching and deleted rows are spread evenly. Each graph search is checked
  * against that assumption before anything is collected, and is widened or replaced by a scan if it does not hold.
@@ -35,6 +36,12 @@ final class GraphQuery implements AutoCloseable {
 
     private static final int WIDENING_FACTOR = 4;
 
+    /** The least {@code ef} of the approximate search that gives an exact one its first threshold. */
+    private static final int MIN_SEED_EF = 32;
+
+    /** That search must cost less than this share of a scan of the codes. */
+    private static final double MAX_SEED_SHARE = 0.5;
+
     private final GraphSearcher searcher;
     private final SearchPlanner planner;
     private final RowVectors rows;
@@ -42,6 +49,8 @@ final class GraphQuery implements AutoCloseable {
     private final RowScanner scanner;
     private final CandidateRescorer rescorer;
     private final TieCollector ties;
+    private final CodeBounds bounds;
+    private final BoundedScan boundedScan;
     private long[] matchBits = {};
 
     private int indexedRows;
@@ -57,6 +66,8 @@ final class GraphQuery implements AutoCloseable {
         this.scanner = new RowScanner(graph, searcher, rows);
         this.rescorer = new CandidateRescorer(searcher, rows, scanner);
         this.ties = new TieCollector(searcher, planner, rows, copies, scanner);
+        this.bounds = graph.graph().bounds();
+        this.boundedScan = new BoundedScan(searcher, scanner, bounds.blockRows());
     }
 
     /**
@@ -99,6 +110,38 @@ final class GraphQuery implements AutoCloseable {
                     : searchFiltered(query, k, ef, liveRows, rowFilter, out);
         } finally {
             scanner.detach();
+        }
+    }
+
+    /** Collects what a scan of all vectors would. The arguments are those of {@link #search}. */
+    @HotPath
+    void searchExactly(
+            float[] query, int k, long liveRows, @Nullable RowFilter rowFilter, ExactScorer out, WorkMeter workMeter) {
+        int ef = Math.max(k, MIN_SEED_EF);
+        long matches = rowFilter == null ? liveRows : Math.min(liveRows, rowFilter.estimate());
+        boolean codesPay = planner.isGraphCheaper(ef / MAX_SEED_SHARE, matches, indexedRows, true);
+        int coveredRows = codesPay ? bounds.request() : 0;
+        if (coveredRows == 0) {
+            out.collectRange(0, Integer.MAX_VALUE);
+            return;
+        }
+        // Without a threshold from the start, the scan would read every vector that is among the best so far.
+        search(query, k, ef, liveRows, rowFilter, out, workMeter);
+        effectiveEf = 0;
+        boolean hadK = out.isFull();
+        out.restart();
+        searcher.prepareBounds(query);
+        scanner.attach(rowFilter, workMeter);
+        try {
+            boundedScan.run(coveredRows, rowFilter, out);
+        } finally {
+            scanner.detach();
+        }
+        if (hadK && !out.isFull()) {
+            // A vector that was damaged after its bound was measured has set the threshold. As a result, it gets
+            // verified.
+            out.restart();
+            out.collectRange(0, Integer.MAX_VALUE);
         }
     }
 

@@ -157,7 +157,7 @@ final class RowScanner implements AutoCloseable {
                 retained = searcher.retainWithin(batch, count, threshold(out));
             }
             unprunedBatches = retained == count ? unprunedBatches + 1 : 0;
-            requestBatch(retained, out);
+            requestVectors(batch, retained, out);
             for (int i = 0; i < retained; i++) {
                 if (out.isVisible(batch[i]) && !collectedEarly.contains(batch[i])) {
                     out.collect(batch[i]);
@@ -182,7 +182,7 @@ final class RowScanner implements AutoCloseable {
                 }
             }
             int retained = searcher.retainWithin(batch, count, threshold(out));
-            requestBatch(retained, out);
+            requestVectors(batch, retained, out);
             for (int i = 0; i < retained; i++) {
                 if (isEligible(batch[i], out) && out.collect(batch[i]) <= out.worstDistance()) {
                     competitive++;
@@ -193,8 +193,18 @@ final class RowScanner implements AutoCloseable {
         return competitive >= k;
     }
 
+    /** Collects the eligible ones among some visible rows. */
     @HotPath
-    private void countBatch(int count, int retained) {
+    void collectEligible(int[] candidates, int count, ExactScorer out) {
+        requestVectors(candidates, count, out);
+        for (int i = 0; i < count; i++) {
+            collectIfEligible(candidates[i], out);
+        }
+    }
+
+    /** Charges for the codes of some rows, of which some were also scored exactly. */
+    @HotPath
+    void countBatch(int count, int retained) {
         scannedRows += retained;
         estimatedRows += count - retained;
         meter.charge((long) count * dimension + (long) retained * rows.strideBytes());
@@ -234,10 +244,10 @@ final class RowScanner implements AutoCloseable {
     }
 
     @HotPath
-    private void requestBatch(int count, ExactScorer out) {
+    private static void requestVectors(int[] candidates, int count, ExactScorer out) {
         boolean isOnDisk = count > 1;
         for (int i = 0; i < count && isOnDisk; i++) {
-            isOnDisk = out.requestVector(batch[i]);
+            isOnDisk = out.requestVector(candidates[i]);
         }
     }
 

@@ -151,7 +151,7 @@ final class Searcher implements Hits {
     @HotPath
     private void collect(DenseVectors vectors, int k, SearchParameters parameters) {
         ExactScorer scorer = exactScorer(vectors);
-        GraphQuery graph = parameters.isExact() ? null : graphQuery();
+        GraphQuery graph = graphQuery();
         scorer.begin(parameters);
         try {
             int indexedRows = graph == null ? 0 : graph.begin(view.rowCount());
@@ -159,8 +159,12 @@ final class Searcher implements Hits {
                 scorer.collectRange(0, view.rowCount());
                 return;
             }
-            int ef = chooseEf(k, parameters, indexedRows, parameters.share());
-            strategy = graph.search(query, k, ef, view.size(), parameters.filter(), scorer, parameters.meter());
+            if (parameters.isExact()) {
+                graph.searchExactly(query, k, view.size(), parameters.filter(), scorer, parameters.meter());
+            } else {
+                int ef = chooseEf(k, parameters, indexedRows, parameters.share());
+                strategy = graph.search(query, k, ef, view.size(), parameters.filter(), scorer, parameters.meter());
+            }
             effectiveEf = graph.ef();
             scannedRows = graph.scannedRows();
             visitedRows = graph.visitedRows();

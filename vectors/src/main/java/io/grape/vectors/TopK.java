@@ -116,6 +116,11 @@ final class TopK {
         rows[index] = row;
     }
 
+    @HotPath
+    boolean isFull() {
+        return count == limit;
+    }
+
     int count() {
         return count;
     }

@@ -24,6 +24,7 @@ public final class GraphSearcher implements AutoCloseable {
     private final VectorGraph graph;
     private final BeamSearch search;
     private final NodeScorer scorer;
+    private final BoundedScorer bounded;
     private final int[] batch = new int[NodeLayout.MAX_DEGREE];
     private final float[] estimates = new float[NodeLayout.MAX_DEGREE + 1];
     private int indexed;
@@ -34,6 +35,7 @@ public final class GraphSearcher implements AutoCloseable {
         this.graph = graph;
         this.scorer = new NodeScorer(graph.nodes(), graph.rows(), graph.rows().metric() == Metric.DOT);
         this.search = new BeamSearch(graph, scorer);
+        this.bounded = new BoundedScorer(graph, scorer.codes());
     }
 
     /**
@@ -77,6 +79,25 @@ public final class GraphSearcher implements AutoCloseable {
         Arrays.fill(vector, dimension, vector.length, 0);
         scorer.prepare(graph.transform());
         standardErrors = QuantizedScorer.SAFE_STANDARD_ERRORS;
+    }
+
+    /** Like {@link #prepare}, but also for {@link #retainPossible}. */
+    @HotPath
+    public void prepareBounds(float[] query) {
+        prepare(query);
+        bounded.prepare(query, scorer.vector());
+    }
+
+    /**
+     * Filters rows in place, retaining every one whose score can reach a threshold. Unlike {@link #retainWithin}, it never errs.
+     *
+     * @param rows at least one, from a single block that the {@link CodeBounds} cover
+     * @param threshold the worst competitive Euclidean distance, or negated dot product or cosine
+     * @return the number of rows retained
+     */
+    @HotPath
+    public int retainPossible(int[] rows, int count, float threshold) {
+        return bounded.retainWithin(rows, count, threshold);
     }
 
     /** Makes {@link #retainWithin} use {@link #TIE_STANDARD_ERRORS} for the rest of this query. */

@@ -73,6 +73,11 @@ final class NodeFiles implements AutoCloseable {
         return layout;
     }
 
+    /** Creates an array of derived data, which is freed with these files. */
+    NativeArray newArray(int width) {
+        return new NativeArray(arena, width);
+    }
+
     /** Returns the file mappings. The array is copy-on-write. */
     @HotPath
     MemorySegment[] mappingsAcquire() {

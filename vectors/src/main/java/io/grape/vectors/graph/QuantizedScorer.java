@@ -23,13 +23,14 @@ final class QuantizedScorer {
     /** Number of standard errors by which an estimate must exceed a distance to rule it out. */
     static final float SAFE_STANDARD_ERRORS = 3;
 
+    static final int QUERY_LEVELS = 127;
+
     /** Variance of the error from rounding to an integer. */
     private static final double ROUNDING_VARIANCE = 1.0 / 12;
 
     private static final int SIMD_BYTES = Kernels.vectorBytes();
     private static final int LANES = SIMD_BYTES / Short.BYTES;
     private static final int NIBBLES = 4;
-    private static final int QUERY_LEVELS = 127;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final ValueLayout.OfShort SHORT = ValueLayout.JAVA_SHORT.withOrder(ORDER);
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ORDER);
@@ -153,11 +154,26 @@ final class QuantizedScorer {
         int remaining = hasBinaryCode && threshold < Float.POSITIVE_INFINITY
                 ? binaryScorer.retainCompetitive(candidates, addresses, count, threshold, standardErrors)
                 : count;
-        Kernels.int4Query(weights.address(), simdBlocks * SIMD_BYTES, addresses, quantizedOffset, remaining, sums);
+        multiply(addresses, remaining, sums);
         for (int i = 0; i < remaining; i++) {
             estimates[i] = innerProduct ? negatedProduct(addresses[i], sums[i]) : distance(addresses[i], sums[i]);
         }
         return remaining;
+    }
+
+    /** Computes the dot products of the {@link #quantizedQuery} with the levels of codes, as {@link Kernels#int4Query} does. */
+    @HotPath
+    void multiply(long[] codes, int count, int[] products) {
+        Kernels.int4Query(weights.address(), simdBlocks * SIMD_BYTES, codes, quantizedOffset, count, products);
+    }
+
+    /** Returns the query in units of {@link #step}. The caller must not modify it. */
+    int[] quantizedQuery() {
+        return quantizedQuery;
+    }
+
+    float step() {
+        return step;
     }
 
     @HotPath

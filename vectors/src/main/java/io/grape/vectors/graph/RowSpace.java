@@ -101,7 +101,16 @@ final class RowSpace {
     /** Copies a row's point into an array that is no longer than the padded vector. */
     @HotPath
     void copy(int row, float[] dest) {
-        float scale = scale(row);
+        copy(row, scale(row), dest);
+    }
+
+    /** Like {@link #copy(int, float[])}, but does not invert a dot product row. */
+    void copyScored(int row, float[] dest) {
+        copy(row, metric == Metric.DOT ? 1 : scale(row), dest);
+    }
+
+    @HotPath
+    private void copy(int row, float scale, float[] dest) {
         MemorySegment.copy(AddressSpace.ALL, NodeFiles.FLOAT, right.decode(rows.address(row)), dest, 0, dest.length);
         for (int i = 0; i < dest.length; i++) {
             dest[i] *= scale;

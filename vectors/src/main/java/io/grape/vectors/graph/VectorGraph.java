@@ -57,6 +57,7 @@ public final class VectorGraph implements AutoCloseable {
     private boolean reachabilityChecked;
     private volatile UnreachableNodes unreachable = UnreachableNodes.NONE;
     private final CodeChecksums checksums;
+    private final CodeBounds bounds;
     /** Holds the expected code checksums until a reopened graph has been verified. */
     private volatile @Nullable GraphManifest manifestToVerify;
 
@@ -75,6 +76,7 @@ public final class VectorGraph implements AutoCloseable {
         this.dirtyMarker = new DirtyMarker(directory);
         this.consolidation = new Consolidation(this, nodes, rows);
         this.checksums = new CodeChecksums(nodes);
+        this.bounds = new CodeBounds(this, nodes, rows);
         this.rotation = new Rotation(layout.paddedDimension(), config.seed());
     }
 
@@ -455,6 +457,11 @@ public final class VectorGraph implements AutoCloseable {
     /** Returns the work done since the graph was opened. */
     public Counters<GraphCounter> counters() {
         return counters;
+    }
+
+    /** Returns the bounds by which exact searches use the codes. */
+    public CodeBounds bounds() {
+        return bounds;
     }
 
     Consolidation consolidation() {

@@ -233,4 +233,19 @@ final class ArrayKernels {
             out[outOffset + row] = (short) sum;
         }
     }
+
+    @HotPath
+    static void fletcher(long address, int bytes, long[] sums) {
+        int lanes = SimdSupport.VECTOR_BYTES / Long.BYTES;
+        int length = bytes / Long.BYTES;
+        long[] words = OPERANDS.get().longs(0, address, length);
+        Arrays.fill(sums, 0);
+        for (int i = 0; i < length; i++) {
+            int lane = i & (lanes - 1);
+            sums[lane] += words[i];
+            sums[lanes + lane] += sums[lane];
+            sums[2 * lanes + lane] += words[i] >>> Integer.SIZE;
+            sums[3 * lanes + lane] += sums[2 * lanes + lane];
+        }
+    }
 }

@@ -119,6 +119,7 @@ final class KernelProbe {
         float[] floats = new float[INPUT_BYTES / Float.BYTES];
         float[][] maxima = {new float[VECTOR_BYTES / Float.BYTES], new float[2 * VECTOR_BYTES / Float.BYTES]};
         short[] shorts = new short[FastScan.BLOCK_ROWS];
+        long[] lanes = Kernels.newChecksumLanes();
         return List.of(
                 new Candidate(Kernel.INT4_QUERY, (simd, shape) -> {
                     simd.invokeExact(zeros, bytes(shape), codes, 0, shape % 4, ints);
@@ -143,6 +144,9 @@ final class KernelProbe {
                 }),
                 new Candidate(Kernel.MAX_SIM, (simd, shape) -> {
                     simd.invokeExact(shape % 3, zeros, zeros, 1 + shape / 3 * 5, 1 + shape % 4, maxima[shape % 2]);
+                }),
+                new Candidate(Kernel.FLETCHER, (simd, shape) -> {
+                    simd.invokeExact(zeros, bytes(shape), lanes);
                 }));
     }
 

@@ -29,6 +29,11 @@ public final class Kernels {
 
     private static final int MIN_POINTS_FOR_SIMD = 100;
 
+    /** Two sums of whole 64-bit lanes, and two of their upper halves. Together they determine those of the lower halves. */
+    private static final int FLETCHER_SUMS = 4;
+
+    private static final long GOLDEN_RATIO = 0x9E37_79B9_7F4A_7C15L;
+
     private Kernels() {}
 
     /**
@@ -218,6 +223,36 @@ public final class Kernels {
                 throw unchecked(e);
             }
         }
+    }
+
+    /** Returns scratch space for {@link #checksum}. */
+    public static long[] newChecksumLanes() {
+        return new long[FLETCHER_SUMS * vectorBytes() / Long.BYTES];
+    }
+
+    /**
+     * Returns a checksum of up to 2 MiB that is valid within this process. It is several times as fast as CRC32C, and an unreadable
+     * page does not crash the JVM.
+     *
+     * <p>Each 32-bit column of the SIMD vectors gets Fletcher's two sums, which have 64 bits and so do not overflow. A change of one
+     * or two words in a column therefore always changes them. The result is a hash of all sums.
+     *
+     * @param bytes a multiple of {@link #vectorBytes}
+     */
+    @HotPath
+    public static long checksum(long address, int bytes, long[] lanes) {
+        try {
+            Kernel.FLETCHER.selected().invokeExact(address, bytes, lanes);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+        long hash = 0;
+        for (int i = 0; i < lanes.length; i++) {
+            // The offset makes each sum's term depend on its position.
+            long term = (lanes[i] + i * GOLDEN_RATIO) * GOLDEN_RATIO;
+            hash += (term ^ (term >>> Integer.SIZE)) * GOLDEN_RATIO;
+        }
+        return hash;
     }
 
     /** Method handles declare {@code Throwable}, but no kernel throws a checked exception. */

@@ -352,6 +352,27 @@ final class SimdKernels {
         ((ShortVector) sum3.reinterpretShape(ShortVector.SPECIES_128, 0)).intoArray(out, outOffset + 3 * 8);
     }
 
+    @HotPath
+    static void fletcher(long address, int bytes, long[] sums) {
+        LongVector whole = LongVector.zero(LONGS);
+        LongVector wholeSums = LongVector.zero(LONGS);
+        LongVector upper = LongVector.zero(LONGS);
+        LongVector upperSums = LongVector.zero(LONGS);
+        long first = bounded(address);
+        for (int i = 0; i < bytes; i += WIDTH) {
+            LongVector words = LongVector.fromMemorySegment(LONGS, ALL, first + i, ORDER);
+            whole = words.add(whole);
+            wholeSums = whole.add(wholeSums);
+            upper = words.lanewise(LSHR, Integer.SIZE).add(upper);
+            upperSums = upper.add(upperSums);
+        }
+        LongVector zero = LongVector.zero(LONGS);
+        zero.add(whole).intoArray(sums, 0);
+        zero.add(wholeSums).intoArray(sums, LONGS.length());
+        zero.add(upper).intoArray(sums, 2 * LONGS.length());
+        zero.add(upperSums).intoArray(sums, 3 * LONGS.length());
+    }
+
     /** Returns the shuffle that exchanges lanes at the given distance, a power of two. */
     private static <E> VectorShuffle<E> swap(VectorSpecies<E> species, int distance) {
         return VectorShuffle.fromOp(species, lane -> (lane ^ distance) % species.length());

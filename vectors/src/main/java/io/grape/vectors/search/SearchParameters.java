@@ -54,7 +54,7 @@ public final class SearchParameters {
         return share;
     }
 
-    /** Sets whether to score every point instead of using the graph. */
+    /** Sets whether the results must be those of scoring every point. */
     @HotPath
     public SearchParameters exact(boolean enabled) {
         exact = enabled;

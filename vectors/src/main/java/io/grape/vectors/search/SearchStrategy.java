@@ -2,7 +2,7 @@ package io.grape.vectors.search;
 
 /** The ways to find the nearest rows that match a filter. */
 public enum SearchStrategy {
-    /** Scores every matching row at full precision. Only this strategy guarantees exact results. */
+    /** Scores every matching row at full precision, unless its code proves that it is no result. Only this strategy guarantees exact results. */
     EXACT_SCAN,
     /** Estimates the distance of every matching row from its quantized code, and rescores the competitive ones. */
     QUANTIZED_SCAN,

@@ -62,6 +62,33 @@ class KernelProperty {
         }
     }
 
+    @SeededTest(cases = 30)
+    void checksumChangesWithAnyOneOrTwoBits(@Range(min = 1, max = 128) int lines, long seed) {
+        Random random = new Random(seed);
+        int bytes = 64 * lines;
+        long[] lanes = Kernels.newChecksumLanes();
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment data = arena.allocate(bytes, 64);
+            fill(data, 0, bytes / Float.BYTES, random, 1);
+            long intact = ForcedKernels.identical(() -> Kernels.checksum(data.address(), bytes, lanes));
+            for (int trial = 0; trial < 100; trial++) {
+                // The same bit in two words is the likeliest change to cancel out.
+                int bit = random.nextInt(Integer.SIZE);
+                int[] words =
+                        random.ints(2, 0, bytes / Integer.BYTES).distinct().toArray();
+                for (int word : words) {
+                    flip(data, word, bit);
+                    assertThat(Kernels.checksum(data.address(), bytes, lanes)).isNotEqualTo(intact);
+                }
+                Arrays.stream(words).forEach(word -> flip(data, word, bit));
+            }
+        }
+    }
+
+    private static void flip(MemorySegment data, int word, int bit) {
+        data.setAtIndex(ValueLayout.JAVA_INT, word, data.getAtIndex(ValueLayout.JAVA_INT, word) ^ (1 << bit));
+    }
+
     private void compare(int dimension, long seed, float scale) {
         Random random = new Random(seed);
         int stride = Kernels.strideBytes(dimension);
