@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * therefore does not depend on when the indexer is scheduled. With additional threads ({@link #newWorker}), the edges
  * depend on how the threads interleave.
  */
-public final class GraphIndexer implements AutoCloseable {
-    /** Maximum rows quantized between insertion batches. Exceeds the number of rows that can arrive in that time. */
-    private static final int QUANTIZE_BATCH_ROWS = 1 << 10;
+public final class GraphIndexer implements ColumnIndexer {
+    /** Rows are verified this far ahead of the insertions, which other threads make too. */
+    private static final int VERIFIED_AHEAD_ROWS = 1 << 10;
 
     /**
      * Maximum rows that a search may score exactly and still count as fast. Also the number of insertions after which
@@ -87,6 +87,7 @@ public final class GraphIndexer implements AutoCloseable {
      * @throws io.grape.vectors.model.VectorsException with BUDGET_EXCEEDED or DISK_FULL if the graph cannot grow, in
      *     which case it is unchanged and searches scan the unindexed rows; with STORE_CLOSED if the store is closed
      */
+    @Override
     public int buildWork(int limit) {
         store.enter(pin);
         try {
@@ -94,11 +95,8 @@ public final class GraphIndexer implements AutoCloseable {
             if (transfer != null) {
                 return maintenance == null ? 0 : remap(transfer, limit);
             }
-            verifyAhead((long) limit + QUANTIZE_BATCH_ROWS);
-            if (maintenance != null) {
-                storeGraph.unindexedCodes().doWork(graph.indexedAcquire(), QUANTIZE_BATCH_ROWS);
-            }
-            int workCount = 0;
+            verifyAhead((long) limit + VERIFIED_AHEAD_ROWS);
+            int workCount = maintenance == null ? 0 : graph.signs().doWork();
             for (int i = 0; i < limit; i++) {
                 int done = (inserter.insertNext() ? 1 : 0) + (inserter.consolidate() ? 1 : 0);
                 if (done == 0) {
@@ -171,6 +169,7 @@ public final class GraphIndexer implements AutoCloseable {
      * Returns the approximate number of rows that searches must scan: unindexed rows plus nodes left unreachable by a
      * crash. Thread-safe.
      */
+    @Override
     public long backlog() {
         return Math.max(0, store.rowCount() - graph.indexedAcquire())
                 + graph.unreachableAcquire().count();
@@ -178,7 +177,7 @@ public final class GraphIndexer implements AutoCloseable {
 
     /** Enables quantization of a large indexing backlog before the first search arrives. Thread-safe. */
     public void expectSearches() {
-        storeGraph.unindexedCodes().expectSearches();
+        graph.signs().expectSearches();
     }
 
     /**
@@ -193,7 +192,7 @@ public final class GraphIndexer implements AutoCloseable {
         int indexedRows = graph.indexedAcquire();
         int quantizedRows = indexedRows < READINESS_THRESHOLD_ROWS
                 ? 0
-                : storeGraph.unindexedCodes().coveredEnd(indexedRows) - indexedRows;
+                : Math.max(0, graph.signs().end() - indexedRows);
         return backlog() - quantizedRows <= READINESS_THRESHOLD_ROWS;
     }
 
@@ -203,11 +202,13 @@ public final class GraphIndexer implements AutoCloseable {
     }
 
     /** Returns the number of rows covered by the graph, including deleted rows. Thread-safe; the value may be stale. */
+    @Override
     public long indexedRows() {
         return graph.indexedAcquire();
     }
 
     /** Returns {@link #indexedRows} plus the maintenance work as an equivalent number of rows. Thread-safe. */
+    @Override
     public long progress() {
         return indexedRows() + counters().get(GraphCounter.MAINTAINED_NODES) / MAINTAINED_NODES_PER_INSERTION;
     }

@@ -6,17 +6,17 @@ import io.grape.vectors.graph.GraphSearcher;
 import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.graph.UnreachableNodes;
 import io.grape.vectors.search.RowFilter;
+import io.grape.vectors.search.SearchParameters;
 import io.grape.vectors.search.SearchPlanner;
 import io.grape.vectors.search.SearchStrategy;
-import io.grape.vectors.search.WorkMeter;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.ContainerPointer;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Chooses and runs the strategy of a search. {@link CandidateRescorer}, {@link TieCollector}, {@link RowScanner} and
- * {@link BoundedScan} pass the rows that may be competitive to an {@link ExactScorer}.
+ * Chooses and runs the strategy of a search. {@link CandidateRescorer}, {@link TieCollector}, {@link RowScanner},
+ * {@link CodeSweep} and {@link BoundedScan} pass the rows that may be competitive to an {@link ExactScorer}.
  *
  * <p>The {@link SearchPlanner} assumes that matching and deleted rows are spread evenly. Each graph search is checked
  * against that assumption before anything is collected, and is widened or replaced by a scan if it does not hold.
@@ -36,6 +36,9 @@ final class GraphQuery implements AutoCloseable {
 
     private static final int WIDENING_FACTOR = 4;
 
+    /** A query that leaves many rows to the sweep is also hard for the graph, so the sweep may cost this much more. */
+    private static final int MAX_SWEEP_OVERRUN = 2;
+
     /** The least {@code ef} of the approximate search that gives an exact one its first threshold. */
     private static final int MIN_SEED_EF = 32;
 
@@ -51,11 +54,13 @@ final class GraphQuery implements AutoCloseable {
     private final TieCollector ties;
     private final CodeBounds bounds;
     private final BoundedScan boundedScan;
+    private final CodeSweep sweep;
     private long[] matchBits = {};
 
     private int indexedRows;
     private int unindexedRows;
     private int effectiveEf;
+    private boolean maySweep;
     private long scoredBefore;
 
     GraphQuery(StoreGraph graph) {
@@ -68,6 +73,8 @@ final class GraphQuery implements AutoCloseable {
         this.ties = new TieCollector(searcher, planner, rows, copies, scanner);
         this.bounds = graph.graph().bounds();
         this.boundedScan = new BoundedScan(searcher, scanner, bounds.blockRows());
+        this.sweep = new CodeSweep(
+                graph.graph().signs(), searcher, scanner, graph.graph().paddedDimension());
     }
 
     /**
@@ -80,6 +87,7 @@ final class GraphQuery implements AutoCloseable {
         indexedRows = searcher.begin();
         unindexedRows = Math.max(0, snapshotRows - indexedRows);
         scanner.begin(indexedRows);
+        sweep.begin(indexedRows, snapshotRows);
         effectiveEf = 0;
         scoredBefore = searcher.scoredCount();
         return indexedRows;
@@ -95,19 +103,14 @@ final class GraphQuery implements AutoCloseable {
      * @return the strategy that produced the results
      */
     @HotPath
-    SearchStrategy search(
-            float[] query,
-            int k,
-            int ef,
-            long liveRows,
-            @Nullable RowFilter rowFilter,
-            ExactScorer out,
-            WorkMeter workMeter) {
-        scanner.attach(rowFilter, workMeter);
+    SearchStrategy search(float[] query, int k, int ef, long liveRows, SearchParameters parameters, ExactScorer out) {
+        RowFilter filter = parameters.filter();
+        maySweep = parameters.ef() == SearchParameters.DEFAULT_EF && !parameters.isExact();
+        scanner.attach(filter, parameters.meter());
         try {
-            return rowFilter == null
+            return filter == null
                     ? searchAll(query, k, ef, liveRows, out)
-                    : searchFiltered(query, k, ef, liveRows, rowFilter, out);
+                    : searchFiltered(query, k, ef, liveRows, filter, out);
         } finally {
             scanner.detach();
         }
@@ -115,8 +118,8 @@ final class GraphQuery implements AutoCloseable {
 
     /** Collects what a scan of all vectors would. The arguments are those of {@link #search}. */
     @HotPath
-    void searchExactly(
-            float[] query, int k, long liveRows, @Nullable RowFilter rowFilter, ExactScorer out, WorkMeter workMeter) {
+    void searchExactly(float[] query, int k, long liveRows, SearchParameters parameters, ExactScorer out) {
+        RowFilter rowFilter = parameters.filter();
         int ef = Math.max(k, MIN_SEED_EF);
         long matches = rowFilter == null ? liveRows : Math.min(liveRows, rowFilter.estimate());
         boolean codesPay = planner.isGraphCheaper(ef / MAX_SEED_SHARE, matches, indexedRows, true);
@@ -126,12 +129,12 @@ final class GraphQuery implements AutoCloseable {
             return;
         }
         // Without a threshold from the start, the scan would read every vector that is among the best so far.
-        search(query, k, ef, liveRows, rowFilter, out, workMeter);
+        search(query, k, ef, liveRows, parameters, out);
         effectiveEf = 0;
         boolean hadK = out.isFull();
         out.restart();
         searcher.prepareBounds(query);
-        scanner.attach(rowFilter, workMeter);
+        scanner.attach(rowFilter, parameters.meter());
         try {
             boundedScan.run(coveredRows, rowFilter, out);
         } finally {
@@ -152,17 +155,65 @@ final class GraphQuery implements AutoCloseable {
             return SearchStrategy.EXACT_SCAN;
         }
         searcher.prepare(query);
+        double nodesPerRow = nodesPerLiveRow(liveRows);
+        if (sweepsIfCheaper(k, SearchPlanner.graphCost(ef * nodesPerRow), null, out)) {
+            return SearchStrategy.QUANTIZED_SCAN;
+        }
         SearchStrategy strategy = SearchStrategy.EXACT_SCAN;
-        if (traverse(k, ef, nodesPerLiveRow(liveRows), indexedRows, out)) {
+        if (traverse(k, ef, nodesPerRow, indexedRows, out)) {
             strategy = collectResults(k, SearchStrategy.GRAPH, out);
         } else if (!searcher.lacksPositiveProducts() && planner.scan(indexedRows, k) == SearchStrategy.QUANTIZED_SCAN) {
             // The query is surrounded by deleted rows, or by copies of which most are deleted.
-            scanner.scanCodesForTies(k, out);
+            sweepForTies(out);
             strategy = SearchStrategy.QUANTIZED_SCAN;
         } else {
             out.collectRange(0, indexedRows);
         }
-        return overall(strategy, scanner.scanUnindexed(Math.max(ef, effectiveEf), out));
+        return overall(strategy, scanUnindexed(out));
+    }
+
+    /**
+     * Collects all rows by a sweep, unless that would cost more than the alternative. A short graph search gives the first
+     * threshold, and shows how many rows the signs rule out: in a tight cluster, none.
+     */
+    @HotPath
+    private boolean sweepsIfCheaper(int k, double alternativeCost, @Nullable RowFilter exactFilter, ExactScorer out) {
+        if (!maySweep || planner.sweepCost(k, indexedRows) >= alternativeCost || !sweep.requestAll()) {
+            return false;
+        }
+        searcher.search(SearchPlanner.seedEf(k), k, scanner.meter());
+        if (searcher.count() == 0 || searcher.lacksPositiveProducts()) {
+            return false;
+        }
+        double survivors = sweep.survivingShare(searcher.estimate(Math.min(k, searcher.count()) - 1))
+                * (exactFilter == null ? indexedRows : exactFilter.estimate());
+        if (planner.sweepCost(k, indexedRows) + survivors >= MAX_SWEEP_OVERRUN * alternativeCost) {
+            return false;
+        }
+        scanner.collectCandidatesFirst(k, out);
+        sweep.run(0, sweep.encodedRows(), exactFilter == null ? null : toBits(exactFilter.rows()), out);
+        out.collectRange(sweep.encodedRows(), Integer.MAX_VALUE);
+        return true;
+    }
+
+    /** Collects the results again from all indexed rows. */
+    @HotPath
+    private void sweepForTies(ExactScorer out) {
+        out.restart();
+        searcher.onTie();
+        RowFilter filter = scanner.filter();
+        sweep.run(0, indexedRows, filter != null && filter.isExact() ? toBits(filter.rows()) : null, out);
+    }
+
+    /** Collects the unindexed rows. Returns whether some were pruned by their codes. */
+    @HotPath
+    private boolean scanUnindexed(ExactScorer out) {
+        boolean hasCodes = sweep.encodedRows() > indexedRows;
+        if (hasCodes) {
+            sweep.run(indexedRows, sweep.encodedRows(), null, out);
+        }
+        out.collectRange(sweep.encodedRows(), Integer.MAX_VALUE);
+        return hasCodes;
     }
 
     /** Returns the strategy to report, given the one for the indexed rows. */
@@ -178,14 +229,18 @@ final class GraphQuery implements AutoCloseable {
                 ? SearchStrategy.EXACT_SCAN
                 : planner.choose(matches, liveRows, matching.isExact(), k, ef);
         if (plan == SearchStrategy.EXACT_SCAN) {
-            scanner.scanMatches(matching.rows(), 0, false, out);
+            scanner.scanMatches(matching.rows(), 0, 0, out);
             return plan;
         }
         searcher.prepare(query);
         double nodesPerMatch = nodesPerLiveRow(liveRows) * liveRows / matches;
+        if (matching.isExact() && sweepsIfCheaper(k, planner.cost(plan, matches, liveRows, ef), matching, out)) {
+            return SearchStrategy.QUANTIZED_SCAN;
+        }
+        int encodedRows = planner.hasCodes() ? sweep.encodedRows() : 0;
         if (plan == SearchStrategy.ACORN && traverseMatches(k, ef, nodesPerMatch, matching.rows(), out)) {
             SearchStrategy strategy = collectResults(k, plan, out);
-            scanner.scanMatches(matching.rows(), indexedRows, planner.hasCodes(), out);
+            scanner.scanMatches(matching.rows(), indexedRows, encodedRows, out);
             return overall(strategy, planner.hasCodes());
         }
         if ((plan == SearchStrategy.POST_FILTER
@@ -193,16 +248,16 @@ final class GraphQuery implements AutoCloseable {
                 && traverse(k, ef, nodesPerMatch, matches, out)) {
             SearchStrategy strategy = collectResults(k, SearchStrategy.POST_FILTER, out);
             if (matching.isExact() && hasFewUnindexed(matching.rows())) {
-                scanner.scanMatches(matching.rows(), indexedRows, planner.hasCodes(), out);
+                scanner.scanMatches(matching.rows(), indexedRows, encodedRows, out);
                 return overall(strategy, planner.hasCodes());
             }
-            return overall(strategy, scanner.scanUnindexed(effectiveEf, out));
+            return overall(strategy, scanUnindexed(out));
         }
         SearchStrategy scan = planner.scan(matching.rows().getLongCardinality(), k);
         if (scan == SearchStrategy.QUANTIZED_SCAN) {
             scanner.collectBestCodesFirst(matching.rows(), k, out);
         }
-        scanner.scanMatches(matching.rows(), 0, scan == SearchStrategy.QUANTIZED_SCAN, out);
+        scanner.scanMatches(matching.rows(), 0, scan == SearchStrategy.QUANTIZED_SCAN ? encodedRows : 0, out);
         return scan;
     }
 
@@ -259,10 +314,10 @@ final class GraphQuery implements AutoCloseable {
                 && rescorer.hasEligible(k, ef, out);
     }
 
-    /** Converts the indexed matches to a plain bit set, because ACORN tests hundreds of rows per expansion. */
+    /** Converts the matches that have codes to a plain bit set, because ACORN and a sweep test very many rows. */
     private long[] toBits(RoaringBitmap matches) {
         int containerWords = (1 << Character.SIZE) / Long.SIZE;
-        int words = ((indexedRows >>> Character.SIZE) + 1) * containerWords;
+        int words = ((sweep.encodedRows() >>> Character.SIZE) + 1) * containerWords;
         if (matchBits.length < words) {
             matchBits = new long[words];
         }
@@ -289,8 +344,11 @@ final class GraphQuery implements AutoCloseable {
                 ties.collectAllCopies(candidates, indexedRows, out);
             }
         } else if (!ties.collectAllTies(effectiveEf, indexedRows, out)) {
-            if (planner.scan(indexedRows, k) == SearchStrategy.QUANTIZED_SCAN && scanner.scanCodesForTies(k, out)) {
-                return SearchStrategy.QUANTIZED_SCAN;
+            if (planner.scan(indexedRows, k) == SearchStrategy.QUANTIZED_SCAN) {
+                sweepForTies(out);
+                if (out.isFull()) {
+                    return SearchStrategy.QUANTIZED_SCAN;
+                }
             }
             out.restart();
             out.collectRange(0, indexedRows);
@@ -330,6 +388,5 @@ final class GraphQuery implements AutoCloseable {
     @Override
     public void close() {
         searcher.close();
-        scanner.close();
     }
 }

@@ -22,6 +22,7 @@ import io.grape.vectors.segment.RowPrefetcher;
 import io.grape.vectors.segment.RowTable;
 import io.grape.vectors.segment.StoreFiles;
 import io.grape.vectors.segment.StoredColumn;
+import io.grape.vectors.tokens.TokenIndex;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
@@ -370,6 +371,17 @@ final class MappedView implements StoreView {
         Searcher searcher = searcher(column);
         searcher.searchSnapshot(query, k, parameters);
         return searcher;
+    }
+
+    @Override
+    public @Nullable Hits searchTokens(Column column, float[][] query, int k, SearchParameters parameters) {
+        requireActive();
+        Searcher.checkLimits(k, parameters.ef());
+        try (TokenIndex index = store.retainTokenIndex(column.id())) {
+            return index == null
+                    ? null
+                    : new TokenSearch(store, this, column, query, parameters.meter()).run(index, k, parameters);
+        }
     }
 
     @HotPath

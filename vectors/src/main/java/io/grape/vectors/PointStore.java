@@ -13,6 +13,8 @@ import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.recall.RecallAudit;
+import io.grape.vectors.recall.RecallEstimate;
 import io.grape.vectors.search.RowPosition;
 import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.DiskBudget;
@@ -26,7 +28,7 @@ import io.grape.vectors.segment.StoreFiles;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
 import io.grape.vectors.segment.StoredColumn;
-import io.grape.vectors.unindexed.UnindexedCodes;
+import io.grape.vectors.tokens.TokenIndex;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,10 +37,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PrimitiveIterator;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.agrona.CloseHelper;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +90,9 @@ public final class PointStore implements AutoCloseable {
 
     /** The graphs that a compaction into this store has yet to remap. */
     private final Map<Column, GraphTransfer> graphTransfers = new ConcurrentHashMap<>();
+
+    private final Map<Integer, TokenIndex> tokenIndexes = new ConcurrentHashMap<>();
+    private final Map<Integer, RecallAudit> recallAudits = new ConcurrentHashMap<>();
 
     /** Copy-on-write, by column id. The graphs of dropped columns stay open for older snapshots. */
     private volatile Int2ObjectHashMap<StoreGraph> graphs = new Int2ObjectHashMap<>();
@@ -456,8 +463,7 @@ public final class PointStore implements AutoCloseable {
                     Reason.DISK_FULL, "cannot create " + graphDirectory(columnId) + "; the disk may be full", e);
         }
         VectorGraph vectorGraph = VectorGraph.open(graphDirectory(columnId), graphConfig, vectors, budget);
-        StoreGraph graph =
-                new StoreGraph(vectorGraph, new UnindexedCodes(vectorGraph, vectors), vectors, vectors.newCopyIndex());
+        StoreGraph graph = new StoreGraph(vectorGraph, vectors, vectors.newCopyIndex());
         Int2ObjectHashMap<StoreGraph> updated = new Int2ObjectHashMap<>(graphs);
         updated.put(columnId, graph);
         graphs = updated;
@@ -637,6 +643,7 @@ public final class PointStore implements AutoCloseable {
     private void closeFiles() {
         idMapLoader.close();
         graphs.forEachInt((_, graph) -> graph.graph().close());
+        tokenIndexes.values().forEach(TokenIndex::close);
         rows.close();
         lock.close();
     }
@@ -679,7 +686,39 @@ public final class PointStore implements AutoCloseable {
         return graphTransfers;
     }
 
-    void beginCompactionInto() {
+    /** Returns the index of a multi-vector column, which the caller must close, or null. The caller must hold a reader pin. */
+    @Nullable
+    TokenIndex retainTokenIndex(int columnId) {
+        TokenIndex index = tokenIndexes.get(columnId);
+        // An index is closed only after its successor has taken its place.
+        return index == null || index.retain() ? index : retainTokenIndex(columnId);
+    }
+
+    /** Takes over an index, and closes the column's previous one. The caller must hold a reader pin. */
+    void serveTokenIndex(int columnId, TokenIndex index) {
+        CloseHelper.close(tokenIndexes.put(columnId, index));
+    }
+
+    RecallAudit recallAudit(int columnId) {
+        return recallAudits.computeIfAbsent(columnId, RecallAudit::new);
+    }
+
+    @Nullable
+    RecallAudit findRecallAudit(int columnId) {
+        return recallAudits.get(columnId);
+    }
+
+    /** Returns the measured recall of the searches with a target, by column. Thread-safe. */
+    public List<RecallEstimate> recallEstimates() {
+        return columns.stream()
+                .map(column -> recallAudits.get(column.id()))
+                .filter(Objects::nonNull)
+                .flatMap(audit -> audit.estimates().stream())
+                .toList();
+    }
+
+    void beginCompactionInto(PointStore source) {
+        source.recallAudits.forEach((columnId, audit) -> recallAudits.put(columnId, audit.successor()));
         isCompactionTarget = true;
     }
 

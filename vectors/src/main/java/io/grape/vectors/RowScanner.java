@@ -6,7 +6,6 @@ import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.search.RowFilter;
 import io.grape.vectors.search.WorkMeter;
-import io.grape.vectors.unindexed.UnindexedScanner;
 import java.util.Arrays;
 import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,7 @@ import org.roaringbitmap.RoaringBitmap;
  * Collects rows for a {@link GraphQuery} without following edges, pruning them by their codes where it can. It holds the
  * filter and the meter of the current search. Not thread-safe.
  */
-final class RowScanner implements AutoCloseable {
+final class RowScanner {
     static final int BATCH_ROWS = 32;
 
     /** Rounding error of a distance derived from a float32 cosine. */
@@ -27,7 +26,6 @@ final class RowScanner implements AutoCloseable {
     private static final RoaringBitmap NO_MATCHES = new RoaringBitmap();
 
     private final GraphSearcher searcher;
-    private final UnindexedScanner unindexedScan;
     private final RowVectors rows;
     private final int dimension;
     private final float tolerance;
@@ -40,13 +38,13 @@ final class RowScanner implements AutoCloseable {
     private int indexedRows;
     private long scannedRows;
     private long estimatedRows;
+    private int unprunedBatches;
 
     @SuppressWarnings("UnusedVariable") // the store keeps the JIT from eliminating the loads
     private long prefetchSink;
 
     RowScanner(StoreGraph graph, GraphSearcher searcher, RowVectors rows) {
         this.searcher = searcher;
-        this.unindexedScan = new UnindexedScanner(graph.unindexedCodes(), searcher);
         this.rows = rows;
         this.dimension = graph.graph().config().dimension();
         this.tolerance = rows.metric() == Metric.COSINE ? COSINE_TOLERANCE : 0;
@@ -55,7 +53,6 @@ final class RowScanner implements AutoCloseable {
     @HotPath
     void begin(int indexedRows) {
         this.indexedRows = indexedRows;
-        unindexedScan.begin(indexedRows);
         scannedRows = 0;
         estimatedRows = 0;
     }
@@ -64,6 +61,7 @@ final class RowScanner implements AutoCloseable {
     void attach(@Nullable RowFilter filter, WorkMeter meter) {
         this.filter = filter;
         this.meter = meter;
+        unprunedBatches = 0;
     }
 
     @HotPath
@@ -71,31 +69,6 @@ final class RowScanner implements AutoCloseable {
         filter = null;
         collectedEarly.clear();
         matchIterator.wrap(NO_MATCHES);
-    }
-
-    /** Collects the unindexed rows. Returns whether some were pruned by their quantized codes. */
-    @HotPath
-    boolean scanUnindexed(int ef, ExactScorer out) {
-        if (unindexedScan.from() >= unindexedScan.end()) {
-            out.collectRange(indexedRows, Integer.MAX_VALUE);
-            return false;
-        }
-        out.collectRange(indexedRows, unindexedScan.from());
-        unindexedScan.prepare(ef, meter);
-        while (unindexedScan.hasNext(threshold(out))) {
-            if (out.pollTie()) {
-                unindexedScan.onTie();
-            }
-            int count = unindexedScan.nextCandidates(threshold(out));
-            for (int i = 0; i < count; i++) {
-                prefetch(unindexedScan.candidate(i));
-            }
-            for (int i = 0; i < count; i++) {
-                collectIfEligible(unindexedScan.candidate(i), out);
-            }
-        }
-        out.collectRange(unindexedScan.end(), Integer.MAX_VALUE);
-        return true;
     }
 
     /**
@@ -122,13 +95,23 @@ final class RowScanner implements AutoCloseable {
             searcher.offerByEstimate(batch, visible);
             countBatch(count, 0);
         }
-        for (int i = 0; i < searcher.count(); i++) {
-            out.requestVector(searcher.row(i));
+        collectCandidatesFirst(k, out);
+    }
+
+    /** Collects up to k of the searcher's results, which gives a later scan its first threshold. That scan skips them. */
+    @HotPath
+    void collectCandidatesFirst(int k, ExactScorer out) {
+        int count = 0;
+        for (int i = 0; i < searcher.count() && collectedEarly.size() < k; i++) {
+            if (isEligible(searcher.row(i), out) && collectedEarly.add(searcher.row(i))) {
+                batch[count++] = searcher.row(i);
+            }
+            if (count == batch.length) {
+                collectEligible(batch, count, out);
+                count = 0;
+            }
         }
-        for (int i = 0; i < searcher.count(); i++) {
-            out.collect(searcher.row(i));
-            collectedEarly.add(searcher.row(i));
-        }
+        collectEligible(batch, count, out);
     }
 
     /** Fills the batch, and returns its size. */
@@ -140,63 +123,46 @@ final class RowScanner implements AutoCloseable {
         return count;
     }
 
-    /** Collects the matches from row {@code first} onwards, optionally pruning those that have codes. */
-    void scanMatches(RoaringBitmap matches, int first, boolean prunes, ExactScorer out) {
-        int encodedRows = unindexedScan.hasInt4Codes() ? Math.max(indexedRows, unindexedScan.end()) : indexedRows;
-        int unprunedBatches = 0;
+    /**
+     * Collects the matches from row {@code first} onwards.
+     *
+     * @param encodedRows the number of leading rows that may be pruned by their codes
+     */
+    void scanMatches(RoaringBitmap matches, int first, int encodedRows, ExactScorer out) {
         matchIterator.wrap(matches);
         matchIterator.advanceIfNeeded(first);
         while (matchIterator.hasNext()) {
             int count = nextMatches();
-            if (out.pollTie()) {
-                searcher.onTie();
-            }
-            int retained = count;
-            // While the codes rule nothing out, try them exponentially less often.
-            if (prunes && batch[count - 1] < encodedRows && Integer.bitCount(unprunedBatches) <= 1) {
-                retained = searcher.retainWithin(batch, count, threshold(out));
-            }
-            unprunedBatches = retained == count ? unprunedBatches + 1 : 0;
-            requestVectors(batch, retained, out);
-            for (int i = 0; i < retained; i++) {
-                if (out.isVisible(batch[i]) && !collectedEarly.contains(batch[i])) {
-                    out.collect(batch[i]);
-                }
-            }
-            countBatch(count, retained);
+            collectByCodes(batch, count, batch[count - 1] < encodedRows, out);
         }
     }
 
-    /** Collects the results again from all indexed rows. Returns false if their codes left fewer than k. */
+    /** Collects the eligible ones among some rows, unless that was done early or their codes rule them out. Modifies the array. */
     @HotPath
-    boolean scanCodesForTies(int k, ExactScorer out) {
-        out.restart();
-        searcher.onTie();
-        RowFilter exactFilter = filter != null && filter.isExact() ? filter : null;
-        int competitive = 0;
-        for (int row = 0; row < indexedRows; ) {
-            int count = 0;
-            for (; count < batch.length && row < indexedRows; row++) {
-                if (exactFilter == null || exactFilter.test(row)) {
-                    batch[count++] = row;
-                }
-            }
-            int retained = searcher.retainWithin(batch, count, threshold(out));
-            requestVectors(batch, retained, out);
-            for (int i = 0; i < retained; i++) {
-                if (isEligible(batch[i], out) && out.collect(batch[i]) <= out.worstDistance()) {
-                    competitive++;
-                }
-            }
-            countBatch(count, retained);
+    void collectByCodes(int[] candidates, int count, boolean haveCodes, ExactScorer out) {
+        int retained = count;
+        // While the codes rule nothing out, try them exponentially less often.
+        if (haveCodes && Integer.bitCount(unprunedBatches) <= 1) {
+            retained = searcher.retainWithin(candidates, count, pruningThreshold(out));
         }
-        return competitive >= k;
+        unprunedBatches = retained == count ? unprunedBatches + 1 : 0;
+        int visible = 0;
+        for (int i = 0; i < retained; i++) {
+            if (out.isVisible(candidates[i]) && !collectedEarly.contains(candidates[i])) {
+                candidates[visible++] = candidates[i];
+            }
+        }
+        countBatch(count - visible, 0);
+        collectEligible(candidates, visible, out);
     }
 
     /** Collects the eligible ones among some visible rows. */
     @HotPath
     void collectEligible(int[] candidates, int count, ExactScorer out) {
         requestVectors(candidates, count, out);
+        for (int i = 0; i < count; i++) {
+            prefetch(candidates[i]);
+        }
         for (int i = 0; i < count; i++) {
             collectIfEligible(candidates[i], out);
         }
@@ -208,6 +174,13 @@ final class RowScanner implements AutoCloseable {
         scannedRows += retained;
         estimatedRows += count - retained;
         meter.charge((long) count * dimension + (long) retained * rows.strideBytes());
+    }
+
+    /** Charges for a block of signs, which has ruled out some rows. */
+    @HotPath
+    void countSwept(int ruledOut, int blockBytes) {
+        estimatedRows += ruledOut;
+        meter.charge(blockBytes);
     }
 
     @HotPath
@@ -226,6 +199,15 @@ final class RowScanner implements AutoCloseable {
     @HotPath
     float threshold(ExactScorer out) {
         return out.worstDistance() + tolerance;
+    }
+
+    /** Like {@link #threshold}, but first widens the margin of the codes if results tie. */
+    @HotPath
+    float pruningThreshold(ExactScorer out) {
+        if (out.pollTie()) {
+            searcher.onTie();
+        }
+        return threshold(out);
     }
 
     /** Returns whether rows can be tested without reading their payloads. */
@@ -270,6 +252,11 @@ final class RowScanner implements AutoCloseable {
         meter.charge(rows.strideBytes());
     }
 
+    @Nullable
+    RowFilter filter() {
+        return filter;
+    }
+
     WorkMeter meter() {
         return meter;
     }
@@ -280,10 +267,5 @@ final class RowScanner implements AutoCloseable {
 
     long estimatedRows() {
         return estimatedRows;
-    }
-
-    @Override
-    public void close() {
-        unindexedScan.close();
     }
 }

@@ -6,6 +6,7 @@ import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.recall.RecallAudit;
 import io.grape.vectors.search.ExampleQuery;
 import io.grape.vectors.search.Hits;
 import io.grape.vectors.search.RowFilter;
@@ -38,11 +39,13 @@ final class Searcher implements Hits {
     private final float[] query;
     private final QueryDistance distance;
     private final TopK topK;
+    private final RecallAudit audit;
     private final Row verified = new Row();
     private @Nullable ExactScorer exactScorer;
     private @Nullable GraphQuery graphQuery;
     private SearchStrategy strategy = SearchStrategy.EXACT_SCAN;
     private boolean largerIsBetter;
+    private int defaultEf;
     private int effectiveEf;
     private long scannedRows;
     private long visitedRows;
@@ -57,6 +60,7 @@ final class Searcher implements Hits {
         this.query = new float[column.dimension()];
         this.distance = new QueryDistance(column, arena);
         this.topK = new TopK(view);
+        this.audit = store.recallAudit(column.id());
     }
 
     /**
@@ -78,6 +82,9 @@ final class Searcher implements Hits {
             collect(vectors, k, parameters);
             topK.sort();
             verifyResults(parameters.meter());
+            if (!isExact()) {
+                audit.offer(vector, offset, query.length * Float.BYTES, k, defaultEf, parameters);
+            }
         }
     }
 
@@ -94,7 +101,7 @@ final class Searcher implements Hits {
             ExampleSearch search = new ExampleSearch(view, column, vectors, examples, parameters, topK, buffers);
             GraphQuery graph = parameters.isExact() ? null : graphQuery();
             int indexedRows = graph == null ? 0 : graph.begin(view.rowCount());
-            int ef = chooseEf(k, parameters, indexedRows, 1);
+            int ef = parameters.ef(k, defaultEf(k, indexedRows, 1), 1);
             try {
                 if (graph != null && indexedRows > 0 && search.traverse(graph, indexedRows, k, ef)) {
                     strategy = parameters.filter() == null ? SearchStrategy.GRAPH : SearchStrategy.POST_FILTER;
@@ -128,10 +135,8 @@ final class Searcher implements Hits {
     }
 
     @HotPath
-    private int chooseEf(int k, SearchParameters parameters, int indexedRows, double share) {
-        return parameters.ef() == SearchParameters.DEFAULT_EF
-                ? SearchPlanner.defaultEf(k, Math.min(indexedRows, view.size()), share)
-                : Math.max(k, parameters.ef());
+    private int defaultEf(int k, int indexedRows, double share) {
+        return SearchPlanner.defaultEf(k, Math.min(indexedRows, view.size()), share);
     }
 
     /** Fails if an eligible vector is known to be damaged, because its score cannot show that it is not a result. */
@@ -160,10 +165,11 @@ final class Searcher implements Hits {
                 return;
             }
             if (parameters.isExact()) {
-                graph.searchExactly(query, k, view.size(), parameters.filter(), scorer, parameters.meter());
+                graph.searchExactly(query, k, view.size(), parameters, scorer);
             } else {
-                int ef = chooseEf(k, parameters, indexedRows, parameters.share());
-                strategy = graph.search(query, k, ef, view.size(), parameters.filter(), scorer, parameters.meter());
+                defaultEf = defaultEf(k, indexedRows, parameters.share());
+                int ef = parameters.ef(k, defaultEf, audit.effort(k, parameters));
+                strategy = graph.search(query, k, ef, view.size(), parameters, scorer);
             }
             effectiveEf = graph.ef();
             scannedRows = graph.scannedRows();
@@ -203,7 +209,7 @@ final class Searcher implements Hits {
         return graphQuery;
     }
 
-    private static void checkLimits(int k, int ef) {
+    static void checkLimits(int k, int ef) {
         if (k < 1 || k > MAX_K) {
             throw new VectorsException(Reason.INVALID_K, "k must be between 1 and " + MAX_K + ", but was " + k);
         }

@@ -69,7 +69,7 @@ public final class StoreCompaction {
         this.nextRevision = files.revisions().count();
         this.nextDeletion = files.deletions().count();
         this.mapping = new RowMapping(files.rows().count());
-        target.beginCompactionInto();
+        target.beginCompactionInto(source);
         for (Column column : source.columns()) {
             StoreGraph graph = source.graph(column.id());
             if (graph != null && !rebuildsGraphs) {

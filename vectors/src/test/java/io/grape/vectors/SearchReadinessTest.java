@@ -1,9 +1,7 @@
 package io.grape.vectors;
 
 import static io.grape.vectors.TestVectors.config;
-import static io.grape.vectors.VectorCollectionTest.DIMENSION;
 import static io.grape.vectors.VectorCollectionTest.drain;
-import static io.grape.vectors.VectorCollectionTest.fill;
 import static io.grape.vectors.VectorCollectionTest.indexConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,11 +9,15 @@ import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Metric;
 import java.nio.file.Path;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests when the index builder reports that the node is ready to serve searches. Each duty cycle indexes one row. */
 class SearchReadinessTest {
+    /** Shorter vectors are scanned instead of their codes. */
+    private static final int DIMENSION = 17;
+
     @TempDir
     Path directory;
 
@@ -104,5 +106,11 @@ class SearchReadinessTest {
         return VectorCollection.of(
                 TestStores.open(config(directory, DIMENSION, Metric.EUCLIDEAN)),
                 indexConfig(DIMENSION, minRows, maxUnindexedRows));
+    }
+
+    private static void fill(VectorCollection collection, int from, int to) {
+        for (int id = from; id < to; id++) {
+            TestVectors.put(collection.points(), id, 1, TestVectors.random(new Random(id), DIMENSION));
+        }
     }
 }

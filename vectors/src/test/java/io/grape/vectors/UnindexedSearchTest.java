@@ -37,7 +37,7 @@ class UnindexedSearchTest {
     Path directory;
 
     @ParameterizedTest(name = "({0} dimensions, {1})")
-    @CsvSource({"3, EUCLIDEAN", "40, EUCLIDEAN", "100, COSINE", "384, COSINE"})
+    @CsvSource({"17, EUCLIDEAN", "40, DOT", "100, COSINE", "384, COSINE"})
     void quantizedBacklogIsPrunedWithHighRecall(int dimension, Metric metric) {
         Random random = new Random(dimension);
         try (PointStore store = TestStores.open(config(directory, dimension, metric));
@@ -103,8 +103,8 @@ class UnindexedSearchTest {
     }
 
     @Test
-    void veryLargeBacklogIsSearchedOnlyNearQuery() {
-        int dimension = 16;
+    void veryLargeBacklogIsSearchedByItsCodes() {
+        int dimension = 24;
         Random random = new Random(7);
         try (PointStore store = TestStores.open(config(directory, dimension, Metric.EUCLIDEAN));
                 GraphIndexer indexer = store.newIndexer(0, GraphSearchTest.graphConfig(dimension));
@@ -121,9 +121,8 @@ class UnindexedSearchTest {
                 hits += hitsForRandomQuery(random, dimension, searcher, exact);
                 assertThat(searcher.scannedRows()).isLessThan(2 * ROWS);
             }
-            assertThat(hits).isGreaterThanOrEqualTo(K * queries * 90 / 100);
+            assertThat(hits).isGreaterThanOrEqualTo(K * queries * 99 / 100);
 
-            // A newly written row is found because it is in the same cluster as the query.
             float[] written = clustered(random, dimension);
             put(store, 1_000_000, 1, written);
             indexer.buildWork(0);
@@ -166,7 +165,7 @@ class UnindexedSearchTest {
     }
 
     @Test
-    void rowsRemainSearchableDuringRequantizationWithNewCentroids() {
+    void rowsRemainSearchableWhileTheBlocksOfIndexedOnesAreFreed() {
         int dimension = 32;
         Random random = new Random(11);
         try (PointStore store = TestStores.open(config(directory, dimension, Metric.EUCLIDEAN));
@@ -175,13 +174,12 @@ class UnindexedSearchTest {
             fill(store, random, dimension, INDEXED_ROWS);
             GraphSearchTest.drain(indexer);
             List<float[]> written = new ArrayList<>();
-            // Centroids are trained at about 1,300 rows and retrained at four times that number.
             for (int round = 0; round < 600; round++) {
                 for (int i = 0; i < 20; i++) {
                     written.add(clustered(random, dimension));
                     put(store, store.rowCount(), 1, written.getLast());
                 }
-                indexer.buildWork(0);
+                indexer.buildWork(round < 100 ? 0 : 19);
                 int targetIndex = random.nextInt(written.size());
                 searcher.search(buffer(written.get(targetIndex)), 0, 2, EF);
                 assertThat(searcher.idLow(0))
@@ -193,7 +191,7 @@ class UnindexedSearchTest {
     }
 
     @Test
-    void backlogGetsBinaryCodesEvenWithoutDiskSpaceForNodes() {
+    void backlogIsScannedWithoutDiskSpaceForItsCodes() {
         int dimension = 100;
         Random random = new Random(13);
         AtomicLong usableBytes = new AtomicLong(Long.MAX_VALUE);
@@ -218,7 +216,7 @@ class UnindexedSearchTest {
             int hits = 0;
             for (int i = 0; i < 30; i++) {
                 hits += hitsForRandomQuery(random, dimension, searcher, exact);
-                assertThat(searcher.scannedRows()).isLessThan(ROWS / 4);
+                assertThat(searcher.scannedRows()).isGreaterThanOrEqualTo(ROWS - INDEXED_ROWS);
             }
             assertThat(hits).isGreaterThanOrEqualTo(K * 30 * 98 / 100);
             assertThat(indexer.buildWork(10))
@@ -254,10 +252,7 @@ class UnindexedSearchTest {
         }
     }
 
-    /**
-     * Quantizes the backlog without indexing it. The first cycles train centroids; each later cycle quantizes about
-     * 1,000 rows.
-     */
+    /** Quantizes the backlog without indexing it. Each cycle quantizes about 1,000 rows. */
     private static void quantizeBacklog(GraphIndexer indexer) {
         for (int round = 0; round < 150; round++) {
             indexer.buildWork(0);

@@ -1,13 +1,17 @@
 package io.grape.vectors.collection;
 
 import io.grape.platform.HotPath;
+import io.grape.vectors.ColumnIndexer;
 import io.grape.vectors.GraphIndexer;
 import io.grape.vectors.PointStore;
+import io.grape.vectors.RecallAuditor;
+import io.grape.vectors.TokenIndexer;
 import io.grape.vectors.graph.GraphCounter;
 import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.recall.AuditBudget;
 import io.grape.vectors.search.RowPosition;
 import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.DenseVectors;
@@ -16,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates and extends the graph of one dense column. Methods are thread-safe unless noted.
+/** Creates and extends the index of one column: the graph of a dense one, or the tokens of a multi-vector. Methods are thread-safe unless noted.
  */
 final class ColumnIndex {
     private static final Logger LOGGER = LoggerFactory.getLogger(ColumnIndex.class);
@@ -26,7 +30,8 @@ final class ColumnIndex {
     private final long maxBacklogRows;
     private final Column column;
     private final Consumer<VectorsException> corruptionHandler;
-    private volatile @Nullable GraphIndexer indexer;
+    private final RecallAuditor auditor;
+    private volatile @Nullable ColumnIndexer indexer;
     private volatile IndexState state;
     private volatile boolean isPaused;
     private volatile boolean checkpointRequested;
@@ -42,13 +47,14 @@ final class ColumnIndex {
         this.corruptionHandler = corruptionHandler;
         this.store = store;
         this.config = config;
+        this.auditor = new RecallAuditor(store, column);
         this.maxBacklogRows = config.maxUnindexedBytes() / DenseVectors.strideBytes(column);
         this.state = config.enabled() ? IndexState.SMALL : IndexState.OFF;
     }
 
     /** Opens an existing graph eagerly, so that searches can use it before the builder first runs. */
     void openExistingGraph() {
-        if (config.enabled() && VectorGraph.exists(store.graphDirectory(column.id()))) {
+        if (config.enabled() && hasGraph() && VectorGraph.exists(store.graphDirectory(column.id()))) {
             try {
                 openIndexer();
             } catch (VectorsException e) {
@@ -62,8 +68,14 @@ final class ColumnIndex {
         return column;
     }
 
-    private GraphIndexer openIndexer() {
-        GraphIndexer opened = store.newIndexer(column.id(), config.graph().apply(column.dimension()));
+    boolean hasGraph() {
+        return column.kind() == Column.Kind.DENSE;
+    }
+
+    private ColumnIndexer openIndexer() {
+        ColumnIndexer opened = hasGraph()
+                ? store.newIndexer(column.id(), config.graph().apply(column.dimension()))
+                : new TokenIndexer(store, column);
         indexer = opened;
         state = IndexState.BUILDING;
         return opened;
@@ -94,8 +106,8 @@ final class ColumnIndex {
         if (state != IndexState.BUILDING) {
             return 0;
         }
-        GraphIndexer graphIndexer = indexer;
-        return graphIndexer == null ? 0 : graphIndexer.backlog();
+        ColumnIndexer current = indexer;
+        return current == null ? 0 : current.backlog();
     }
 
     /**
@@ -103,9 +115,9 @@ final class ColumnIndex {
      * while the graph is not yet created or is out of space. Returns 0 if the collection needs no graph.
      */
     long unindexedRows() {
-        GraphIndexer graphIndexer = indexer;
-        if (graphIndexer != null) {
-            return graphIndexer.backlog();
+        ColumnIndexer current = indexer;
+        if (current != null) {
+            return current.backlog();
         }
         long rows = store.rowCount();
         return config.enabled() && rows - keyRecords >= config.minRows() ? rows : 0;
@@ -120,20 +132,19 @@ final class ColumnIndex {
     /** Returns the number of rows covered by the graph, or 0 if there is no graph. */
     @HotPath
     long indexedRows() {
-        GraphIndexer graphIndexer = indexer;
-        return graphIndexer == null ? 0 : graphIndexer.indexedRows();
+        ColumnIndexer current = indexer;
+        return current == null ? 0 : current.indexedRows();
     }
 
-    /** Returns {@link GraphIndexer#progress}, or 0 if there is no graph. */
+    /** Returns {@link ColumnIndexer#progress}, or 0 if there is no graph. */
     @HotPath
     long progress() {
-        GraphIndexer graphIndexer = indexer;
-        return graphIndexer == null ? 0 : graphIndexer.progress();
+        ColumnIndexer current = indexer;
+        return current == null ? 0 : current.progress();
     }
 
     long remappedNodes() {
-        GraphIndexer graphIndexer = indexer;
-        return graphIndexer == null ? 0 : graphIndexer.counters().get(GraphCounter.REMAPPED_NODES);
+        return indexer instanceof GraphIndexer graph ? graph.counters().get(GraphCounter.REMAPPED_NODES) : 0;
     }
 
     /** Returns the size of the vectors waiting to be indexed; see {@link #backlogRows}. */
@@ -144,16 +155,17 @@ final class ColumnIndex {
 
     /** Calls {@link GraphIndexer#expectSearches} if there is a graph. */
     void expectSearches() {
-        GraphIndexer graphIndexer = indexer;
-        if (graphIndexer != null) {
-            graphIndexer.expectSearches();
+        if (indexer instanceof GraphIndexer graph) {
+            graph.expectSearches();
         }
     }
 
     /** Returns {@link GraphIndexer#isReadyForSearches}, or true if no graph is being built. Builder thread only. */
     boolean isReadyForSearches() {
-        GraphIndexer graphIndexer = indexer;
-        return graphIndexer == null || isPaused || state != IndexState.BUILDING || graphIndexer.isReadyForSearches();
+        return !(indexer instanceof GraphIndexer graph)
+                || isPaused
+                || state != IndexState.BUILDING
+                || graph.isReadyForSearches();
     }
 
     void setPaused(boolean value) {
@@ -194,9 +206,8 @@ final class ColumnIndex {
     /** Checkpoints the graph if it is dirty. Builder thread only. */
     void checkpointIndex() {
         checkpointRequested = false;
-        GraphIndexer graphIndexer = indexer;
-        if (graphIndexer != null && graphIndexer.isDirty()) {
-            graphIndexer.checkpoint();
+        if (indexer instanceof GraphIndexer graph && graph.isDirty()) {
+            graph.checkpoint();
         }
     }
 
@@ -222,14 +233,14 @@ final class ColumnIndex {
             return checkpointed;
         }
         try {
-            GraphIndexer graphIndexer = indexer;
-            if (graphIndexer == null) {
+            ColumnIndexer current = indexer;
+            if (current == null) {
                 if (!hasEnoughPoints()) {
                     return 0;
                 }
-                graphIndexer = openIndexer();
+                current = openIndexer();
             }
-            int workCount = graphIndexer.buildWork(limit);
+            int workCount = current.buildWork(limit);
             if (workCount > 0 && state == IndexState.OUT_OF_SPACE) {
                 state = IndexState.BUILDING;
             }
@@ -239,6 +250,21 @@ final class ColumnIndex {
             suspendIfOutOfSpace(e);
             return 0;
         }
+    }
+
+    /** Audits a sampled search if there is one and the budget allows it, and returns the work count. Builder thread only. */
+    int audit(AuditBudget budget) {
+        if (!auditor.hasSample(false)) {
+            return 0;
+        }
+        boolean isUrgent = !budget.allows(false);
+        if (isUrgent && !(budget.allows(true) && auditor.hasSample(true))) {
+            return 0;
+        }
+        long startNs = budget.nowNs();
+        auditor.auditNext(isUrgent);
+        budget.charge(startNs);
+        return 1;
     }
 
     /** Key records do not count, because a graph that began with only those would have no vectors for its centroid. */
@@ -279,8 +305,7 @@ final class ColumnIndex {
      * @throws VectorsException with {@code STORE_CLOSED} if no graph is open
      */
     GraphIndexer newWorker() {
-        GraphIndexer primary = indexer;
-        if (primary == null) {
+        if (!(indexer instanceof GraphIndexer primary)) {
             throw new VectorsException(
                     Reason.STORE_CLOSED, "cannot create an index worker: no graph is open in " + store.directory());
         }
@@ -306,9 +331,10 @@ final class ColumnIndex {
      * when it is finished with the collection.
      */
     void closeIndexer() {
-        GraphIndexer graphIndexer = indexer;
-        if (graphIndexer != null) {
-            graphIndexer.close();
+        auditor.close();
+        ColumnIndexer current = indexer;
+        if (current != null) {
+            current.close();
         }
     }
 }

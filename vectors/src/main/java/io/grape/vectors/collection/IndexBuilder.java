@@ -3,13 +3,14 @@ package io.grape.vectors.collection;
 import io.grape.vectors.GraphIndexer;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.recall.AuditBudget;
 import java.util.Arrays;
 import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.Agent;
 
 /**
  * Agent that inserts new rows into the graphs of all registered collections, which take turns in each duty cycle.
- * An {@link IndexingPolicy} decides when it yields.
+ * An {@link IndexingPolicy} decides when it yields. It also audits the recall of their searches.
  *
  * <p>{@link #add}, {@link #pause} and {@link #resume} may be called from any thread. Other methods run on the builder
  * thread unless noted.
@@ -19,6 +20,8 @@ public final class IndexBuilder implements Agent {
     private static final int MAINTENANCE_STEPS_PER_CYCLE = 4;
 
     private final IndexingPolicy policy;
+    private final AuditBudget auditBudget = AuditBudget.ofProcess();
+    private int nextAudited;
 
     /**
      * Copy-on-write. An array is used because a list iterator would allocate on every duty cycle until C2 compiles
@@ -103,7 +106,23 @@ public final class IndexBuilder implements Agent {
         if (allReady != isReady) {
             isReady = allReady;
         }
-        return workCount;
+        return workCount + auditNext(indexes);
+    }
+
+    /** Runs at most one audit. The indexes take turns, because the first would otherwise use up the budget. */
+    private int auditNext(ColumnIndex[] current) {
+        for (int i = 0; i < current.length; i++) {
+            int position = (nextAudited + i) % current.length;
+            try {
+                if (current[position].audit(auditBudget) > 0) {
+                    nextAudited = position + 1;
+                    return 1;
+                }
+            } catch (VectorsException e) {
+                removeIfUnusable(current[position], e);
+            }
+        }
+        return 0;
     }
 
     private int processIndex(ColumnIndex index) {

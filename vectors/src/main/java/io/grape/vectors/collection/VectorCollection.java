@@ -4,6 +4,7 @@ import io.grape.platform.HotPath;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.tokens.TokenIndex;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /**
- * A searchable set of points: a {@link PointStore} and one graph per dense column, which is built in the background.
+ * A searchable set of points: a {@link PointStore} and an index for each dense or multi-vector column, which is built in the background.
  *
  * <h2>Visibility</h2>
  *
@@ -60,7 +61,7 @@ public final class VectorCollection implements AutoCloseable {
     public void setColumns(List<Column> columns) {
         store.setColumns(columns);
         indexes = columns.stream()
-                .filter(column -> column.kind() == Column.Kind.DENSE)
+                .filter(column -> column.kind() == Column.Kind.DENSE || TokenIndex.suits(column))
                 .map(this::indexOf)
                 .toArray(ColumnIndex[]::new);
     }
@@ -77,7 +78,7 @@ public final class VectorCollection implements AutoCloseable {
         return created;
     }
 
-    /** Reports the index of every current and future dense column. Must not overlap with {@link #setColumns}. */
+    /** Reports the index of every current and future column that has one. Must not overlap with {@link #setColumns}. */
     void subscribe(Consumer<ColumnIndex> listener) {
         indexListener = listener;
         Arrays.stream(indexes).forEach(listener);

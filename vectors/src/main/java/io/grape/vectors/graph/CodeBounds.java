@@ -69,6 +69,11 @@ public final class CodeBounds {
         return coveredRows;
     }
 
+    /** Has the bounds kept up to date from now on, and returns whether they cover nearly all of the rows that can get one. */
+    public boolean isCaughtUp() {
+        return request() >= 0.9 * graph.indexedAcquire() - MAX_BLOCK_ROWS || !isUseful;
+    }
+
     /** Covers the next block of indexed rows if the bounds are wanted, and returns the number of blocks covered. */
     public int doWork() {
         int first = coveredRows;

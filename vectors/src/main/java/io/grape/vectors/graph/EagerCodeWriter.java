@@ -1,9 +1,7 @@
 package io.grape.vectors.graph;
 
-import io.grape.platform.HotPath;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import java.util.Arrays;
 
 /**
  * Writes the quantized codes of rows before they are inserted into the graph, so that searches can score unindexed
@@ -12,25 +10,43 @@ import java.util.Arrays;
  * <p>Encoding is deterministic, so the inserter later rewrites identical bytes and concurrent searches are
  * unaffected. Used only by the builder thread, which must hold a reader pin.
  */
-public final class EagerCodeWriter {
+final class EagerCodeWriter {
     private final VectorGraph graph;
     private final NodeFiles nodes;
     private final RowVectors rows;
     private final RowSpace space;
+    private final float[] vector;
 
-    public EagerCodeWriter(VectorGraph graph, RowVectors rows) {
+    EagerCodeWriter(VectorGraph graph, RowVectors rows) {
         this.graph = graph;
         this.nodes = graph.nodes();
         this.rows = rows;
         this.space = new RowSpace(rows);
+        this.vector = new float[graph.paddedDimension()];
     }
 
     /**
-     * Allocates space for the codes of all nodes below {@code end}.
+     * Writes the codes of the live rows from {@code first} up to {@code end}. Requires at least one indexed row.
      *
      * @return false if the disk or the budget is full; the inserter reports the error when it reaches that node
      */
-    public boolean reserve(int end) {
+    boolean write(int first, int end) {
+        if (!reserve(end)) {
+            return false;
+        }
+        long sequence = rows.sequence();
+        for (int row = first; row < end; row++) {
+            rows.readAhead(row);
+            if (rows.isLiveAt(row, sequence)) {
+                space.copy(row, vector);
+                graph.transform().apply(vector);
+                nodes.writeCode(row, vector, space.distanceOffset(row));
+            }
+        }
+        return true;
+    }
+
+    private boolean reserve(int end) {
         try {
             synchronized (graph) {
                 while (nodes.allocatedCodes() < end) {
@@ -44,25 +60,5 @@ public final class EagerCodeWriter {
             }
             return false;
         }
-    }
-
-    /** Reads a row's rotated and centered vector, or zeros if it has none. Requires at least one indexed row. */
-    public void readTransformed(int row, float[] dest) {
-        if (rows.hasVector(row)) {
-            space.copy(row, dest);
-            graph.transform().apply(dest);
-        } else {
-            Arrays.fill(dest, 0);
-        }
-    }
-
-    /**
-     * Writes the code of a node whose space has been reserved.
-     *
-     * @param vector the row's vector, rotated and centered
-     */
-    @HotPath
-    public void write(int node, float[] vector) {
-        nodes.writeCode(node, vector, space.distanceOffset(node));
     }
 }

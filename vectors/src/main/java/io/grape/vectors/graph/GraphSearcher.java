@@ -13,7 +13,7 @@ public final class GraphSearcher implements AutoCloseable {
      * Pruning margin for rows that may tie with the last result. They lie exactly on the threshold, and copies share one
      * estimate, so a margin that occasionally loses a row would lose all of them.
      */
-    public static final float TIE_STANDARD_ERRORS = 5;
+    private static final float TIE_STANDARD_ERRORS = 5;
 
     /** Maximum number of neighbors of a node. */
     public static final int MAX_NEIGHBORS = NodeLayout.MAX_DEGREE;
@@ -25,6 +25,7 @@ public final class GraphSearcher implements AutoCloseable {
     private final BeamSearch search;
     private final NodeScorer scorer;
     private final BoundedScorer bounded;
+    private final SignScorer signs;
     private final int[] batch = new int[NodeLayout.MAX_DEGREE];
     private final float[] estimates = new float[NodeLayout.MAX_DEGREE + 1];
     private int indexed;
@@ -36,6 +37,7 @@ public final class GraphSearcher implements AutoCloseable {
         this.scorer = new NodeScorer(graph.nodes(), graph.rows(), graph.rows().metric() == Metric.DOT);
         this.search = new BeamSearch(graph, scorer);
         this.bounded = new BoundedScorer(graph, scorer.codes());
+        this.signs = new SignScorer(graph.signs(), scorer);
     }
 
     /**
@@ -100,7 +102,25 @@ public final class GraphSearcher implements AutoCloseable {
         return bounded.retainWithin(rows, count, threshold);
     }
 
-    /** Makes {@link #retainWithin} use {@link #TIE_STANDARD_ERRORS} for the rest of this query. */
+    /** Prepares {@link #ruleOutBySigns} for the query. */
+    @HotPath
+    public void prepareSigns() {
+        signs.prepare();
+    }
+
+    /** Sets the largest competitive distance for {@link #ruleOutBySigns}. */
+    @HotPath
+    public void setSignThreshold(float threshold) {
+        signs.setThreshold(threshold, standardErrors);
+    }
+
+    /** Returns a bit for each row of one of the {@link SignBlocks}, which is set if the row is almost certainly not competitive. */
+    @HotPath
+    public long ruleOutBySigns(int firstRow) {
+        return signs.ruleOut(firstRow);
+    }
+
+    /** Makes {@link #retainWithin} and {@link #setSignThreshold} use {@link #TIE_STANDARD_ERRORS} for the rest of this query. */
     @HotPath
     public void onTie() {
         standardErrors = TIE_STANDARD_ERRORS;

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
  * start and the end of the vector so that all dimensions mix. Results are bit-identical at every SIMD width.
  * Immutable.
  */
-final class Rotation {
+public final class Rotation {
     private static final int ROUNDS = 4;
 
     private final int dimension;
@@ -20,7 +20,7 @@ final class Rotation {
     private final float scale;
     private final float[] signs;
 
-    Rotation(int dimension, long seed) {
+    public Rotation(int dimension, long seed) {
         this.dimension = dimension;
         transformSize = Integer.highestOneBit(dimension);
         scale = (float) (1 / Math.sqrt(transformSize));
@@ -33,7 +33,7 @@ final class Rotation {
 
     /** Rotates {@code vector[0..D)} in place. */
     @HotPath
-    void apply(float[] vector) {
+    public void apply(float[] vector) {
         for (int round = 0; round < ROUNDS; round++) {
             int first = round * dimension;
             for (int i = 0; i < dimension; i++) {

@@ -58,6 +58,7 @@ public final class VectorGraph implements AutoCloseable {
     private volatile UnreachableNodes unreachable = UnreachableNodes.NONE;
     private final CodeChecksums checksums;
     private final CodeBounds bounds;
+    private final SignBlocks signs;
     /** Holds the expected code checksums until a reopened graph has been verified. */
     private volatile @Nullable GraphManifest manifestToVerify;
 
@@ -77,6 +78,7 @@ public final class VectorGraph implements AutoCloseable {
         this.consolidation = new Consolidation(this, nodes, rows);
         this.checksums = new CodeChecksums(nodes);
         this.bounds = new CodeBounds(this, nodes, rows);
+        this.signs = new SignBlocks(this, nodes, rows);
         this.rotation = new Rotation(layout.paddedDimension(), config.seed());
     }
 
@@ -462,6 +464,11 @@ public final class VectorGraph implements AutoCloseable {
     /** Returns the bounds by which exact searches use the codes. */
     public CodeBounds bounds() {
         return bounds;
+    }
+
+    /** Returns the binary codes that searches sweep. */
+    public SignBlocks signs() {
+        return signs;
     }
 
     Consolidation consolidation() {

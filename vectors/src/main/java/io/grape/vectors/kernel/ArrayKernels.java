@@ -25,6 +25,7 @@ final class ArrayKernels {
     /** One thread's copies of up to three operands. Each is valid until its slot is loaded again. */
     private static final class Operands {
         final float[] laneSums = new float[LANES];
+        final byte[] laneMaxima = new byte[TokenScan.LANES];
         private final float[][] floats = new float[2][0];
         private final char[][] words = new char[3][0];
         private final long[][] longs = new long[2][0];
@@ -219,19 +220,67 @@ final class ArrayKernels {
     }
 
     @HotPath
-    static void fastScan(long table, long block, int bytes, short[] out, int outOffset) {
+    static long fastScan(long table, long block, int codeBytes, float scale, float shift, float limit) {
+        int rows = FastScan.BLOCK_ROWS;
+        int bytes = codeBytes * rows;
         Operands operands = OPERANDS.get();
-        byte[] entries = operands.bytes(0, table, bytes);
+        byte[] entries = operands.bytes(0, table, 2 * bytes);
         byte[] codes = operands.bytes(1, block, bytes);
-        for (int row = 0; row < FastScan.BLOCK_ROWS; row++) {
-            int position = FastScan.byteOfRow(row);
-            int shift = FastScan.shiftOfRow(row);
+        float[] terms = operands.floats(0, block + bytes, 2 * rows);
+        long ruledOut = 0;
+        for (int row = 0; row < rows; row++) {
+            int lane = FastScan.laneOf(row);
             int sum = 0;
-            for (int group = 0; group < bytes; group += FastScan.GROUP_BYTES) {
-                sum += entries[group + ((codes[group + position] >> shift) & 15)];
+            for (int i = 0; i < bytes; i += rows) {
+                sum += entries[2 * i + (codes[i + lane] & 15)] + entries[2 * i + rows + (codes[i + lane] >> 4 & 15)];
             }
-            out[outOffset + row] = (short) sum;
+            float factor = terms[rows + row];
+            if (factor > 0 && terms[row] - factor * (sum * scale + shift) > limit) {
+                ruledOut |= 1L << row;
+            }
         }
+        return ruledOut;
+    }
+
+    @HotPath
+    static void maxSigns(long table, long tokens, int codeBytes, int count, float step, float[] best) {
+        int groupBytes = TokenScan.GROUP_ENTRIES * TokenScan.LANES;
+        Operands operands = OPERANDS.get();
+        byte[] entries = operands.bytes(0, table, 2 * codeBytes * groupBytes);
+        Arrays.fill(best, Float.NEGATIVE_INFINITY);
+        for (int token = 0; token < count; token++) {
+            long code = tokens + token * (codeBytes + 2L * Float.BYTES);
+            byte[] signs = operands.bytes(1, code, codeBytes);
+            float[] terms = operands.floats(0, code + codeBytes, 2);
+            for (int query = 0; query < TokenScan.LANES; query++) {
+                int lane = TokenScan.laneOf(query);
+                int sum = 0;
+                for (int group = 0; group < 2 * codeBytes; group++) {
+                    int bits = signs[group >> 1] >> (group & 1) * TokenScan.GROUP_DIMENSIONS & 15;
+                    sum += entries[group * groupBytes + bits * TokenScan.LANES + lane];
+                }
+                float score = step * terms[1] * sum + terms[0];
+                best[query] = 0 + (score < best[query] ? best[query] : score);
+            }
+        }
+    }
+
+    @HotPath
+    static int maxCentroids(long table, long numbers, int count) {
+        byte[] best = OPERANDS.get().laneMaxima;
+        Arrays.fill(best, Byte.MIN_VALUE);
+        for (int token = 0; token < count; token++) {
+            int number = AddressSpace.ALL.get(ValueLayout.JAVA_CHAR_UNALIGNED, numbers + 2L * token);
+            byte[] entry = OPERANDS.get().bytes(0, table + (long) number * best.length, best.length);
+            for (int lane = 0; lane < best.length; lane++) {
+                best[lane] = (byte) Math.max(best[lane], entry[lane]);
+            }
+        }
+        int sum = 0;
+        for (byte value : best) {
+            sum += value;
+        }
+        return sum;
     }
 
     @HotPath

@@ -1,65 +1,87 @@
 package io.grape.vectors.kernel;
 
+import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
+import org.agrona.BitUtil;
 
 /**
- * Scores binary codes in blocks of 32 rows (FastScan; André, Kermarrec, Le Scouarnec, VLDB 2015). Each group of four
- * bits indexes a 16-entry table of partial sums, and a byte shuffle performs the lookup for many rows at once.
+ * Scores binary codes in blocks (FastScan; André, Kermarrec, Le Scouarnec, VLDB 2015). Each group of four bits indexes a table
+ * of 16 partial sums, and a byte shuffle performs the lookup for all rows of a block at once.
  *
  * <pre>
- * Block of 32 rows; G groups of four dimensions, where G is a multiple of 16
- * offset  size  field    meaning
- *   16 g    16  group g  dimensions 4 g to 4 g + 3 of every row, starting at the lowest bit of a nibble:
- *                        rows  0..7  in the low  nibbles of bytes 0, 2 .. 14
- *                        rows  8..15 in the low  nibbles of bytes 1, 3 .. 15
- *                        rows 16..23 in the high nibbles of bytes 0, 2 .. 14
- *                        rows 24..31 in the high nibbles of bytes 1, 3 .. 15
+ * Block of R rows, where R is the SIMD width in bytes; each code has B bytes
+ * offset         size  field    meaning
+ * R b            R     byte b   dimensions 8 b to 8 b + 7 of every row, lowest bit first, in the order of {@link #laneOf}
+ * R B            4 R   offsets  one float per row, see {@link Kernels#fastScan}
+ * R B + 4 R      4 R   factors  likewise
  * </pre>
  *
- * <p>A query's lookup table has 16 bytes per group. Entry i is the sum of the query values selected by the bits of i,
- * quantized to 0..63. Blocks and tables are off-heap. {@link Kernels#fastScan} scans them. Stateless.
+ * <p>A query's lookup table has R bytes per group. Entry i is the quantized sum of the query values that the bits of i select. The
+ * 16 entries are repeated, so the shuffle needs no mask for the other bits of a byte. Blocks and tables are off-heap. Stateless.
  */
 public final class FastScan {
     /** Number of rows per block. */
-    public static final int BLOCK_ROWS = 32;
+    public static final int BLOCK_ROWS = SimdSupport.VECTOR_BYTES;
 
     /** Number of dimensions per group. */
     public static final int GROUP_DIMENSIONS = 4;
 
-    /** Size of a group, both in a block and in a lookup table. */
-    public static final int GROUP_BYTES = 16;
+    /** The kernel reads two bytes of a code per iteration. */
+    static final int CODE_ALIGNMENT = 2;
 
-    /** The group count is padded to a multiple of this, the number processed per iteration at the widest SIMD width. */
-    public static final int GROUP_MULTIPLE = 16;
+    /** The four entries of an iteration must sum to a byte. */
+    private static final int MAX_ENTRY = 63;
 
-    /** Maximum table entry, chosen so that the sum of four fits in a byte. */
-    public static final int MAX_ENTRY = 63;
+    private static final int MAX_SUM = 0xFFFF;
 
     /** Layout for writing eight table entries at once, lowest byte first. */
     private static final ValueLayout.OfLong ENTRIES =
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
+    private static final ValueLayout.OfFloat FLOAT =
+            ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
     private FastScan() {}
 
-    /** Returns the padded number of groups for the given dimension. */
-    public static int groupCount(int dimension) {
-        int alignment = GROUP_DIMENSIONS * GROUP_MULTIPLE;
-        return (dimension + alignment - 1) / alignment * GROUP_MULTIPLE;
+    /** Returns the padded size of a code. */
+    public static int codeBytes(int dimension) {
+        return BitUtil.align(Math.ceilDiv(dimension, Byte.SIZE), CODE_ALIGNMENT);
     }
 
-    /** Returns the index of the byte within each group that holds a row's nibble. */
-    @HotPath
-    public static int byteOfRow(int row) {
-        return 2 * (row % 8) + row / 8 % 2;
+    /** Returns the size of a block. */
+    public static int blockBytes(int dimension) {
+        return BLOCK_ROWS * (codeBytes(dimension) + 2 * Float.BYTES);
     }
 
-    /** Returns the bit offset of a row's nibble within its byte. */
+    /** Returns the size of a lookup table. */
+    public static int tableBytes(int dimension) {
+        return BLOCK_ROWS * 2 * codeBytes(dimension);
+    }
+
+    /** Returns the position of a row's byte. Widening a SIMD vector in place then yields four runs of consecutive rows. */
     @HotPath
-    public static int shiftOfRow(int row) {
-        return row < BLOCK_ROWS / 2 ? 0 : GROUP_DIMENSIONS;
+    static int laneOf(int row) {
+        int quarter = BLOCK_ROWS / Integer.BYTES;
+        return row % quarter * Integer.BYTES + row / quarter;
+    }
+
+    /**
+     * Writes one row of a block.
+     *
+     * @param code has {@link #codeBytes} elements
+     */
+    @HotPath
+    public static void writeRow(long block, int row, byte[] code, float offset, float factor) {
+        long lane = block + laneOf(row);
+        for (int i = 0; i < code.length; i++) {
+            AddressSpace.ALL.set(ValueLayout.JAVA_BYTE, lane + (long) i * BLOCK_ROWS, code[i]);
+        }
+        long terms = block + (long) code.length * BLOCK_ROWS + (long) row * Float.BYTES;
+        AddressSpace.ALL.set(FLOAT, terms, offset);
+        AddressSpace.ALL.set(FLOAT, terms + (long) BLOCK_ROWS * Float.BYTES, factor);
     }
 
     /**
@@ -84,12 +106,13 @@ public final class FastScan {
             offset += (sum - absSum) / 2;
             range = Math.max(range, absSum);
         }
-        float inverseStep = range > 0 ? MAX_ENTRY / range : 0;
-        int groups = groupCount(query.length);
+        int groups = 2 * codeBytes(query.length);
+        int maxEntry = Math.min(MAX_ENTRY, MAX_SUM / groups);
+        float inverseStep = range > 0 ? maxEntry / range : 0;
         for (int group = 0; group < groups; group++) {
             writeGroup(query, group, inverseStep, table);
         }
-        result[0] = range / MAX_ENTRY;
+        result[0] = range / maxEntry;
         result[1] = offset;
     }
 
@@ -102,12 +125,12 @@ public final class FastScan {
         float d = scaledValue(query, first + 3, inverseStep);
         // Subtract the group's minimum sum so that no entry is negative, and add 0.5 for rounding.
         float base = (Math.abs(a) + Math.abs(b) + Math.abs(c) + Math.abs(d) - (a + b + c + d) + 1) / 2;
-        long position = (long) group * GROUP_BYTES;
-        table.set(ENTRIES, position, packEntries(base, a, b) | packEntries(base + c, a, b) << Integer.SIZE);
-        table.set(
-                ENTRIES,
-                position + Long.BYTES,
-                packEntries(base + d, a, b) | packEntries(base + c + d, a, b) << Integer.SIZE);
+        long lower = packEntries(base, a, b) | packEntries(base + c, a, b) << Integer.SIZE;
+        long upper = packEntries(base + d, a, b) | packEntries(base + c + d, a, b) << Integer.SIZE;
+        for (int copy = 0; copy < BLOCK_ROWS; copy += 2 * Long.BYTES) {
+            table.set(ENTRIES, (long) group * BLOCK_ROWS + copy, lower);
+            table.set(ENTRIES, (long) group * BLOCK_ROWS + copy + Long.BYTES, upper);
+        }
     }
 
     @HotPath

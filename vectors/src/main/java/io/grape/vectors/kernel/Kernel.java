@@ -21,10 +21,22 @@ final class Kernel {
     static final Kernel HADAMARD = new Kernel("hadamard", true);
     static final Kernel FAST_SCAN = new Kernel("fastScan", true);
     static final Kernel MAX_SIM = new Kernel("maxSim", SimdSupport.HAS_FMA);
+    static final Kernel MAX_SIGNS = new Kernel("maxSigns", true);
+    static final Kernel MAX_CENTROIDS = new Kernel("maxCentroids", true);
     static final Kernel FLETCHER = new Kernel("fletcher", true);
 
-    static final List<Kernel> ALL =
-            List.of(INT4_QUERY, ROW, FOUR_ROWS, INT4_PAIR, BIT_PLANES, HADAMARD, FAST_SCAN, MAX_SIM, FLETCHER);
+    static final List<Kernel> ALL = List.of(
+            INT4_QUERY,
+            ROW,
+            FOUR_ROWS,
+            INT4_PAIR,
+            BIT_PLANES,
+            HADAMARD,
+            FAST_SCAN,
+            MAX_SIM,
+            MAX_SIGNS,
+            MAX_CENTROIDS,
+            FLETCHER);
 
     private final String name;
     private final boolean isSupported;

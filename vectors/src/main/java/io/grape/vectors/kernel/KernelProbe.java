@@ -34,7 +34,7 @@ final class KernelProbe {
     private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final int VECTOR_BYTES = SimdSupport.VECTOR_BYTES;
-    private static final int INPUT_BYTES = 4096;
+    private static final int INPUT_BYTES = 1 << 15;
 
     /** Completes with whether every kernel uses SIMD. */
     static final CompletableFuture<Boolean> RESULT = CompletableFuture.supplyAsync(
@@ -118,7 +118,6 @@ final class KernelProbe {
         int[] ints = new int[SHAPES];
         float[] floats = new float[INPUT_BYTES / Float.BYTES];
         float[][] maxima = {new float[VECTOR_BYTES / Float.BYTES], new float[2 * VECTOR_BYTES / Float.BYTES]};
-        short[] shorts = new short[FastScan.BLOCK_ROWS];
         long[] lanes = Kernels.newChecksumLanes();
         return List.of(
                 new Candidate(Kernel.INT4_QUERY, (simd, shape) -> {
@@ -140,10 +139,16 @@ final class KernelProbe {
                     simd.invokeExact(floats, shape, (VECTOR_BYTES / Float.BYTES) << (shape % 3));
                 }),
                 new Candidate(Kernel.FAST_SCAN, (simd, shape) -> {
-                    simd.invokeExact(zeros, zeros, 4 * bytes(shape / 2), shorts, 0);
+                    long _ = (long) simd.invokeExact(zeros, zeros, FastScan.CODE_ALIGNMENT * (1 + shape), 1f, 1f, 1f);
                 }),
                 new Candidate(Kernel.MAX_SIM, (simd, shape) -> {
                     simd.invokeExact(shape % 3, zeros, zeros, 1 + shape / 3 * 5, 1 + shape % 4, maxima[shape % 2]);
+                }),
+                new Candidate(Kernel.MAX_SIGNS, (simd, shape) -> {
+                    simd.invokeExact(zeros, zeros, TokenScan.CHUNK_BYTES * (1 + shape % 2), 1 + shape / 2, 1f, floats);
+                }),
+                new Candidate(Kernel.MAX_CENTROIDS, (simd, shape) -> {
+                    int _ = (int) simd.invokeExact(zeros, zeros, 1 + shape);
                 }),
                 new Candidate(Kernel.FLETCHER, (simd, shape) -> {
                     simd.invokeExact(zeros, bytes(shape), lanes);

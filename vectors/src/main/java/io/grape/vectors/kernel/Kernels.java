@@ -207,21 +207,44 @@ public final class Kernels {
     }
 
     /**
-     * Sums the table entries that each row of consecutive {@link FastScan} blocks selects.
+     * Sums the table entries that each row of a {@link FastScan} block selects.
      *
-     * @param out receives an unsigned 16-bit sum per row, at index {@code block * 32 + row}
+     * @return a bit for each row, set if its factor is positive and {@code offset - factor * (sum * scale + shift)} exceeds the limit
      */
     @HotPath
-    public static void fastScan(long table, long blocks, int groups, int blockCount, short[] out) {
-        int bytes = groups * FastScan.GROUP_BYTES;
-        for (int block = 0; block < blockCount; block++) {
-            try {
-                Kernel.FAST_SCAN
-                        .selected()
-                        .invokeExact(table, blocks + (long) block * bytes, bytes, out, block * FastScan.BLOCK_ROWS);
-            } catch (Throwable e) {
-                throw unchecked(e);
-            }
+    public static long fastScan(long table, long block, int codeBytes, float scale, float shift, float limit) {
+        try {
+            return (long) Kernel.FAST_SCAN.selected().invokeExact(table, block, codeBytes, scale, shift, limit);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    /**
+     * Finds each query token's best {@code offset + factor * step * sum} among consecutive {@link TokenScan} tokens.
+     *
+     * @param best has {@link TokenScan#LANES} elements
+     */
+    @HotPath
+    public static void maxSigns(long table, long tokens, int codeBytes, int count, float step, float[] best) {
+        try {
+            Kernel.MAX_SIGNS.selected().invokeExact(table, tokens, codeBytes, count, step, best);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    /**
+     * Returns the sum of each lane's largest signed byte among some entries of a table, which have {@link TokenScan#LANES} each.
+     *
+     * @param numbers the entries, as 16-bit numbers in native order
+     */
+    @HotPath
+    public static int maxCentroids(long table, long numbers, int count) {
+        try {
+            return (int) Kernel.MAX_CENTROIDS.selected().invokeExact(table, numbers, count);
+        } catch (Throwable e) {
+            throw unchecked(e);
         }
     }
 

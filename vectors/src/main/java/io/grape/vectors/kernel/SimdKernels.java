@@ -5,6 +5,8 @@ import static io.grape.platform.AddressSpace.bounded;
 import static jdk.incubator.vector.VectorOperators.ADD;
 import static jdk.incubator.vector.VectorOperators.ASHR;
 import static jdk.incubator.vector.VectorOperators.BIT_COUNT;
+import static jdk.incubator.vector.VectorOperators.GT;
+import static jdk.incubator.vector.VectorOperators.I2F;
 import static jdk.incubator.vector.VectorOperators.LSHL;
 import static jdk.incubator.vector.VectorOperators.LSHR;
 
@@ -45,23 +47,25 @@ final class SimdKernels {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ORDER);
 
+    private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ORDER);
+
+    private static final VectorShape TOKEN_SHAPE = VectorShape.forBitSize(TokenScan.LANES * Byte.SIZE);
+    private static final VectorSpecies<Byte> TOKEN_BYTES = TOKEN_SHAPE.withLanes(byte.class);
+    private static final VectorSpecies<Integer> TOKEN_INTS = TOKEN_SHAPE.withLanes(int.class);
+    private static final VectorSpecies<Float> TOKEN_FLOATS = TOKEN_SHAPE.withLanes(float.class);
+    private static final int ENTRY_SHIFT = Integer.numberOfTrailingZeros(TokenScan.LANES);
+    private static final long ENTRY_MASK = (TokenScan.GROUP_ENTRIES - 1L) << ENTRY_SHIFT;
+    private static final long GROUP_BYTES = (long) TokenScan.GROUP_ENTRIES << ENTRY_SHIFT;
+
     private static final VectorShuffle<Float> SWAP_1 = swap(FLOATS, 1);
     private static final VectorShuffle<Float> SWAP_2 = swap(FLOATS, 2);
     private static final VectorShuffle<Float> SWAP_4 = swap(FLOATS, 4);
     private static final VectorShuffle<Float> SWAP_8 = swap(FLOATS, 8);
-    private static final VectorShuffle<Short> SWAP_GROUPS = swap(SHORTS, 8);
-    private static final VectorShuffle<Short> SWAP_GROUP_PAIRS = swap(SHORTS, 16);
     private static final FloatVector SIGNS_1 = signs(1);
     private static final FloatVector SIGNS_2 = signs(2);
     private static final FloatVector SIGNS_4 = signs(4);
     private static final FloatVector SIGNS_8 = signs(8);
     private static final ShortVector NIBBLE = ShortVector.broadcast(SHORTS, (short) 0xF);
-    private static final ShortVector LOW_NIBBLES = ShortVector.broadcast(SHORTS, (short) 0x0F0F);
-    private static final ShortVector LOW_BYTE = ShortVector.broadcast(SHORTS, (short) 0xFF);
-
-    /** For each byte lane, the offset of its group's lookup table within the SIMD vector. */
-    private static final ShortVector TABLE_OFFSETS =
-            ByteVector.zero(BYTES).addIndex(1).and((byte) -FastScan.GROUP_BYTES).reinterpretAsShorts();
 
     private SimdKernels() {}
 
@@ -300,56 +304,143 @@ final class SimdKernels {
         }
     }
 
-    /** Even and odd bytes are widened separately, which is why a block interleaves its rows. */
+    /** Bytes are summed in pairs, as shorts. The sums of the odd bytes then tell those of the even ones. */
     @HotPath
-    static void fastScan(long table, long block, int bytes, short[] out, int outOffset) {
-        ShortVector sum0 = ShortVector.zero(SHORTS);
-        ShortVector sum1 = ShortVector.zero(SHORTS);
-        ShortVector sum2 = ShortVector.zero(SHORTS);
-        ShortVector sum3 = ShortVector.zero(SHORTS);
-        for (int i = 0; i < bytes; i += 4 * WIDTH) {
-            // Four entries sum to at most a byte.
-            ByteVector low = ByteVector.zero(BYTES);
-            ByteVector high = ByteVector.zero(BYTES);
-            for (int j = 0; j < 4 * WIDTH; j += WIDTH) {
-                ByteVector entries = ByteVector.fromMemorySegment(BYTES, ALL, bounded(table + i + j), ORDER);
-                ShortVector codes = ByteVector.fromMemorySegment(BYTES, ALL, bounded(block + i + j), ORDER)
-                        .reinterpretAsShorts();
-                low = codes.and(LOW_NIBBLES)
-                        .or(TABLE_OFFSETS)
-                        .reinterpretAsBytes()
-                        .selectFrom(entries)
-                        .add(low);
-                high = codes.lanewise(LSHR, 4)
-                        .and(LOW_NIBBLES)
-                        .or(TABLE_OFFSETS)
-                        .reinterpretAsBytes()
-                        .selectFrom(entries)
-                        .add(high);
+    static long fastScan(long table, long block, int codeBytes, float scale, float shift, float limit) {
+        ShortVector pairSums = ShortVector.zero(SHORTS);
+        ShortVector oddSums = ShortVector.zero(SHORTS);
+        int bytes = codeBytes * WIDTH;
+        for (int i = 0; i != bytes; i += FastScan.CODE_ALIGNMENT * WIDTH) {
+            long entries = bounded(table + 2L * i);
+            long codes = bounded(block + i);
+            ByteVector a = ByteVector.fromMemorySegment(BYTES, ALL, codes, ORDER);
+            ByteVector b = ByteVector.fromMemorySegment(BYTES, ALL, codes + WIDTH, ORDER);
+            ByteVector highA = a.reinterpretAsShorts().lanewise(LSHR, 4).reinterpretAsBytes();
+            ByteVector highB = b.reinterpretAsShorts().lanewise(LSHR, 4).reinterpretAsBytes();
+            ShortVector pairs = a.selectFrom(ByteVector.fromMemorySegment(BYTES, ALL, entries, ORDER))
+                    .add(highA.selectFrom(ByteVector.fromMemorySegment(BYTES, ALL, entries + WIDTH, ORDER)))
+                    .add(b.selectFrom(ByteVector.fromMemorySegment(BYTES, ALL, entries + 2L * WIDTH, ORDER)))
+                    .add(highB.selectFrom(ByteVector.fromMemorySegment(BYTES, ALL, entries + 3L * WIDTH, ORDER)))
+                    .reinterpretAsShorts();
+            pairSums = pairs.add(pairSums);
+            oddSums = pairs.lanewise(LSHR, Byte.SIZE).add(oddSums);
+        }
+        ShortVector odd = ShortVector.zero(SHORTS).add(oddSums);
+        ShortVector even = odd.lanewise(LSHL, Byte.SIZE).neg().add(pairSums);
+        long ruledOut = 0;
+        for (int half = 0; half < 2; half++) {
+            long terms = bounded(block + bytes + 2L * half * WIDTH);
+            IntVector evenSum =
+                    even.reinterpretAsInts().lanewise(LSHR, half * Short.SIZE).and(0xFFFF);
+            IntVector oddSum =
+                    odd.reinterpretAsInts().lanewise(LSHR, half * Short.SIZE).and(0xFFFF);
+            FloatVector evenFactors = FloatVector.fromMemorySegment(FLOATS, ALL, terms + 4L * WIDTH, ORDER);
+            FloatVector oddFactors = FloatVector.fromMemorySegment(FLOATS, ALL, terms + 5L * WIDTH, ORDER);
+            FloatVector evenProducts =
+                    ((FloatVector) evenSum.convert(I2F, 0)).mul(scale).add(shift);
+            FloatVector oddProducts =
+                    ((FloatVector) oddSum.convert(I2F, 0)).mul(scale).add(shift);
+            long evenRows = FloatVector.fromMemorySegment(FLOATS, ALL, terms, ORDER)
+                    .sub(evenFactors.mul(evenProducts))
+                    .compare(GT, limit)
+                    .and(evenFactors.compare(GT, 0f))
+                    .toLong();
+            long oddRows = FloatVector.fromMemorySegment(FLOATS, ALL, terms + WIDTH, ORDER)
+                    .sub(oddFactors.mul(oddProducts))
+                    .compare(GT, limit)
+                    .and(oddFactors.compare(GT, 0f))
+                    .toLong();
+            ruledOut |= (evenRows | oddRows << LANES) << (2 * half * LANES);
+        }
+        return ruledOut;
+    }
+
+    /** The loop over the words of a chunk has two sums, which hides the latency of the additions. */
+    @HotPath
+    static void maxSigns(long table, long tokens, int codeBytes, int count, float step, float[] best) {
+        FloatVector best0 = FloatVector.broadcast(TOKEN_FLOATS, Float.NEGATIVE_INFINITY);
+        FloatVector best1 = best0;
+        FloatVector best2 = best0;
+        FloatVector best3 = best0;
+        for (int token = 0; token < count; token++) {
+            long code = bounded(tokens + token * (codeBytes + 2L * Float.BYTES));
+            IntVector total0 = IntVector.zero(TOKEN_INTS);
+            IntVector total1 = total0;
+            IntVector total2 = total0;
+            IntVector total3 = total0;
+            for (int chunk = 0; chunk != codeBytes; chunk += TokenScan.CHUNK_BYTES) {
+                ByteVector even = ByteVector.zero(TOKEN_BYTES);
+                ByteVector odd = even;
+                for (int word = 0; word < TokenScan.CHUNK_BYTES; word += Integer.BYTES) {
+                    long bits = (long) ALL.get(INT, bounded(code + chunk + word)) << ENTRY_SHIFT;
+                    long groups = bounded(table + 2L * GROUP_BYTES * (chunk + word));
+                    even = ByteVector.fromMemorySegment(TOKEN_BYTES, ALL, groups + (bits & ENTRY_MASK), ORDER)
+                            .add(even);
+                    odd = ByteVector.fromMemorySegment(
+                                    TOKEN_BYTES, ALL, groups + GROUP_BYTES + (bits >>> 4 & ENTRY_MASK), ORDER)
+                            .add(odd);
+                    even = ByteVector.fromMemorySegment(
+                                    TOKEN_BYTES, ALL, groups + 2 * GROUP_BYTES + (bits >>> 8 & ENTRY_MASK), ORDER)
+                            .add(even);
+                    odd = ByteVector.fromMemorySegment(
+                                    TOKEN_BYTES, ALL, groups + 3 * GROUP_BYTES + (bits >>> 12 & ENTRY_MASK), ORDER)
+                            .add(odd);
+                    even = ByteVector.fromMemorySegment(
+                                    TOKEN_BYTES, ALL, groups + 4 * GROUP_BYTES + (bits >>> 16 & ENTRY_MASK), ORDER)
+                            .add(even);
+                    odd = ByteVector.fromMemorySegment(
+                                    TOKEN_BYTES, ALL, groups + 5 * GROUP_BYTES + (bits >>> 20 & ENTRY_MASK), ORDER)
+                            .add(odd);
+                    even = ByteVector.fromMemorySegment(
+                                    TOKEN_BYTES, ALL, groups + 6 * GROUP_BYTES + (bits >>> 24 & ENTRY_MASK), ORDER)
+                            .add(even);
+                    odd = ByteVector.fromMemorySegment(
+                                    TOKEN_BYTES, ALL, groups + 7 * GROUP_BYTES + (bits >>> 28 & ENTRY_MASK), ORDER)
+                            .add(odd);
+                }
+                IntVector sums = ByteVector.zero(TOKEN_BYTES).add(even).add(odd).reinterpretAsInts();
+                total0 = sums.lanewise(LSHL, 24).lanewise(ASHR, 24).add(total0);
+                total1 = sums.lanewise(LSHL, 16).lanewise(ASHR, 24).add(total1);
+                total2 = sums.lanewise(LSHL, 8).lanewise(ASHR, 24).add(total2);
+                total3 = sums.lanewise(ASHR, 24).add(total3);
             }
-            ShortVector lowPairs = low.reinterpretAsShorts();
-            ShortVector highPairs = high.reinterpretAsShorts();
-            sum0 = lowPairs.and(LOW_BYTE).add(sum0);
-            sum1 = lowPairs.lanewise(LSHR, 8).add(sum1);
-            sum2 = highPairs.and(LOW_BYTE).add(sum2);
-            sum3 = highPairs.lanewise(LSHR, 8).add(sum3);
+            FloatVector offset = FloatVector.broadcast(TOKEN_FLOATS, ALL.get(FLOAT, bounded(code + codeBytes)));
+            FloatVector factor =
+                    FloatVector.broadcast(TOKEN_FLOATS, step * ALL.get(FLOAT, bounded(code + codeBytes + Float.BYTES)));
+            IntVector zero = IntVector.zero(TOKEN_INTS);
+            FloatVector score0 = factor.mul(zero.add(total0).convert(I2F, 0)).add(offset);
+            FloatVector score1 = factor.mul(zero.add(total1).convert(I2F, 0)).add(offset);
+            FloatVector score2 = factor.mul(zero.add(total2).convert(I2F, 0)).add(offset);
+            FloatVector score3 = factor.mul(zero.add(total3).convert(I2F, 0)).add(offset);
+            // A comparison is several times as fast as a maximum, which must handle NaN.
+            best0 = score0.blend(best0, score0.lt(best0));
+            best1 = score1.blend(best1, score1.lt(best1));
+            best2 = score2.blend(best2, score2.lt(best2));
+            best3 = score3.blend(best3, score3.lt(best3));
         }
-        if (WIDTH > 2 * FastScan.GROUP_BYTES) {
-            sum0 = sum0.rearrange(SWAP_GROUP_PAIRS).add(sum0);
-            sum1 = sum1.rearrange(SWAP_GROUP_PAIRS).add(sum1);
-            sum2 = sum2.rearrange(SWAP_GROUP_PAIRS).add(sum2);
-            sum3 = sum3.rearrange(SWAP_GROUP_PAIRS).add(sum3);
+        FloatVector zero = FloatVector.zero(TOKEN_FLOATS);
+        zero.add(best0).intoArray(best, 0);
+        zero.add(best1).intoArray(best, TOKEN_FLOATS.length());
+        zero.add(best2).intoArray(best, 2 * TOKEN_FLOATS.length());
+        zero.add(best3).intoArray(best, 3 * TOKEN_FLOATS.length());
+    }
+
+    @HotPath
+    static int maxCentroids(long table, long numbers, int count) {
+        ByteVector best = ByteVector.broadcast(TOKEN_BYTES, Byte.MIN_VALUE);
+        long first = bounded(numbers);
+        for (int token = 0; token != count; token++) {
+            long entry = (long) ALL.get(ValueLayout.JAVA_CHAR_UNALIGNED, bounded(first + 2L * token)) << ENTRY_SHIFT;
+            best = ByteVector.fromMemorySegment(TOKEN_BYTES, ALL, bounded(table + entry), ORDER)
+                    .max(best);
         }
-        if (WIDTH > FastScan.GROUP_BYTES) {
-            sum0 = sum0.rearrange(SWAP_GROUPS).add(sum0);
-            sum1 = sum1.rearrange(SWAP_GROUPS).add(sum1);
-            sum2 = sum2.rearrange(SWAP_GROUPS).add(sum2);
-            sum3 = sum3.rearrange(SWAP_GROUPS).add(sum3);
-        }
-        ((ShortVector) sum0.reinterpretShape(ShortVector.SPECIES_128, 0)).intoArray(out, outOffset);
-        ((ShortVector) sum1.reinterpretShape(ShortVector.SPECIES_128, 0)).intoArray(out, outOffset + 8);
-        ((ShortVector) sum2.reinterpretShape(ShortVector.SPECIES_128, 0)).intoArray(out, outOffset + 2 * 8);
-        ((ShortVector) sum3.reinterpretShape(ShortVector.SPECIES_128, 0)).intoArray(out, outOffset + 3 * 8);
+        IntVector lanes = ByteVector.zero(TOKEN_BYTES).add(best).reinterpretAsInts();
+        return lanes.lanewise(LSHL, 24)
+                .lanewise(ASHR, 24)
+                .add(lanes.lanewise(LSHL, 16).lanewise(ASHR, 24))
+                .add(lanes.lanewise(LSHL, 8).lanewise(ASHR, 24))
+                .add(lanes.lanewise(ASHR, 24))
+                .reduceLanes(ADD);
     }
 
     @HotPath

@@ -1,6 +1,6 @@
 package io.grape.vectors.search;
 
-/** The verified results of a dense search, nearest first and ties by id. Valid until the view's next search. */
+/** The verified results of a search, nearest first and ties by id. Valid until the view's next search. */
 public interface Hits {
     /** Returns the number of results. */
     int count();
@@ -14,7 +14,7 @@ public interface Hits {
     /** Returns whether the results are guaranteed to be the nearest points that pass the filters. */
     boolean isExact();
 
-    /** Returns the candidate list size that was used, or 0 if the graph was not used. */
+    /** Returns the candidate list size that was used, or 0 if the search had none. */
     int ef();
 
     /** Returns the number of rows scanned, including deleted rows but excluding visited graph nodes. */
@@ -23,6 +23,6 @@ public interface Hits {
     /** Returns how the search was executed. */
     SearchStrategy strategy();
 
-    /** Returns the number of graph nodes visited. */
+    /** Returns the number of graph nodes visited, and of other rows that were scored by their codes. */
     long visitedRows();
 }

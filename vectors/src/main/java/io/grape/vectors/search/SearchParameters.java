@@ -13,10 +13,15 @@ public final class SearchParameters {
     /** Lets the searcher choose {@code ef}. */
     public static final int DEFAULT_EF = 0;
 
+    /** Turns the calibration of the default {@code ef} off. */
+    public static final double NO_TARGET = 0;
+
     private @Nullable RowFilter filter;
     private WorkMeter meter = WorkMeter.UNLIMITED;
     private int ef;
     private double share = 1;
+    private double effort = 1;
+    private double recallTarget;
     private boolean exact;
     private float scoreLimit = Float.NaN;
 
@@ -25,6 +30,8 @@ public final class SearchParameters {
     public SearchParameters reset() {
         ef = DEFAULT_EF;
         share = 1;
+        effort = 1;
+        recallTarget = NO_TARGET;
         exact = false;
         filter = null;
         meter = WorkMeter.UNLIMITED;
@@ -52,6 +59,38 @@ public final class SearchParameters {
     @HotPath
     public double share() {
         return share;
+    }
+
+    /** Multiplies the default {@code ef}. Unlike a given {@code ef}, this lets the planner choose a sweep instead. */
+    @HotPath
+    public SearchParameters effort(double factor) {
+        effort = factor;
+        return this;
+    }
+
+    @HotPath
+    public double effort() {
+        return effort;
+    }
+
+    /** Has a nearest search without an {@code ef} audited, and its effort calibrated to this mean recall, which is below 1. */
+    @HotPath
+    public SearchParameters recallTarget(double recall) {
+        recallTarget = recall;
+        return this;
+    }
+
+    @HotPath
+    public double recallTarget() {
+        return recallTarget;
+    }
+
+    /** Returns the candidate list size of a search, given its default and what the calibration multiplies that by. */
+    @HotPath
+    public int ef(int k, int defaultEf, double calibratedEffort) {
+        return ef == DEFAULT_EF
+                ? Math.clamp(Math.round(defaultEf * effort * calibratedEffort), k, SearchPlanner.MAX_EF)
+                : Math.max(k, ef);
     }
 
     /** Sets whether the results must be those of scoring every point. */

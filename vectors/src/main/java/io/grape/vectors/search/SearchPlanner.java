@@ -1,9 +1,10 @@
 package io.grape.vectors.search;
 
 import io.grape.platform.HotPath;
+import io.grape.vectors.kernel.Kernels;
 
 /**
- * Chooses the cheapest strategy for a filtered search, assuming that the filter is independent of the vectors. The
+ * Chooses the cheapest strategy for a search, assuming that its filter is independent of the vectors. The
  * unit of cost is the time to estimate one distance during a scan. Immutable.
  *
  * @param dimension number of vector dimensions
@@ -40,6 +41,14 @@ public record SearchPlanner(int dimension, boolean hasCodes) {
     /** Costs that do not depend on the vectors, in dimensions scored. */
     private static final double ROW_OVERHEAD = 400;
 
+    /** What the signs of a row cost in a sweep, per dimension and in addition. Only AVX-512 looks up a whole block at once. */
+    private static final double SIGN_COST = Kernels.vectorBytes() < 64 ? 0.25 : 0.125;
+
+    private static final double SIGNS_OVERHEAD = 16;
+
+    /** The least candidate list size of the search that gives a sweep its first threshold. */
+    private static final int MIN_SEED_EF = 16;
+
     private static final double NEIGHBOR_LIST_COST = 4_000;
     private static final double PREDICATE_COST = 20_000;
 
@@ -75,8 +84,7 @@ public record SearchPlanner(int dimension, boolean hasCodes) {
     public SearchStrategy choose(long matches, long rows, boolean hasBitmap, int k, int ef) {
         double selectivity = Math.min(1, (double) Math.max(1, matches) / Math.max(1, rows));
         if (hasBitmap && selectivity >= MIN_ACORN_SELECTIVITY && selectivity <= MAX_ACORN_SELECTIVITY) {
-            double cost = COST_PER_EF * (ef + ACORN_PROBE_MATCHES / selectivity)
-                    + ef / selectivity * NEIGHBOR_LIST_COST / (ROW_OVERHEAD + dimension);
+            double cost = cost(SearchStrategy.ACORN, matches, rows, ef);
             if (cost < matches && cost < COST_PER_EF * ef / selectivity) {
                 return SearchStrategy.ACORN;
             }
@@ -84,6 +92,37 @@ public record SearchPlanner(int dimension, boolean hasCodes) {
         return isGraphCheaper(ef / selectivity, matches, rows, hasBitmap)
                 ? SearchStrategy.POST_FILTER
                 : scan(matches, k);
+    }
+
+    /** Returns the cost of a strategy that {@link #choose} returned for a filter with a bitmap. */
+    @HotPath
+    public double cost(SearchStrategy strategy, long matches, long rows, int ef) {
+        double nodesPerMatch = Math.max(1, (double) rows / Math.max(1, matches));
+        return switch (strategy) {
+            case ACORN ->
+                graphCost(ef + ACORN_PROBE_MATCHES * nodesPerMatch)
+                        + ef * nodesPerMatch * NEIGHBOR_LIST_COST / (ROW_OVERHEAD + dimension);
+            case GRAPH, POST_FILTER -> graphCost(ef * nodesPerMatch);
+            case EXACT_SCAN, QUANTIZED_SCAN -> matches;
+        };
+    }
+
+    /** Returns the cost of an unfiltered graph search. */
+    @HotPath
+    public static double graphCost(double ef) {
+        return COST_PER_EF * ef;
+    }
+
+    /** Returns the candidate list size of the search that gives a sweep its first threshold. */
+    @HotPath
+    public static int seedEf(int k) {
+        return Math.max(k, MIN_SEED_EF);
+    }
+
+    /** Returns the cost of a sweep whose signs rule out every row. Each one that remains adds a unit. */
+    @HotPath
+    public double sweepCost(int k, long rows) {
+        return graphCost(seedEf(k)) + rows * (SIGNS_OVERHEAD + SIGN_COST * dimension) / (ROW_OVERHEAD + dimension);
     }
 
     /** Returns whether an unfiltered graph search with the given {@code ef} costs less than scanning the matches. */

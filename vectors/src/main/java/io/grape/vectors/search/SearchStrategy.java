@@ -4,7 +4,7 @@ package io.grape.vectors.search;
 public enum SearchStrategy {
     /** Scores every matching row at full precision, unless its code proves that it is no result. Only this strategy guarantees exact results. */
     EXACT_SCAN,
-    /** Estimates the distance of every matching row from its quantized code, and rescores the competitive ones. */
+    /** Estimates the distance of every matching row from its quantized codes, and rescores the competitive ones. */
     QUANTIZED_SCAN,
     /** Traverses the matching nodes of the graph, stepping over the others (Patel et al., SIGMOD 2024). */
     ACORN,

@@ -13,6 +13,7 @@ import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one snapshot of a store at a time. Everything read between {@link #begin} and {@link #end} belongs to the
@@ -161,6 +162,16 @@ public interface StoreView extends AutoCloseable {
         ByteBuffer bytes = ByteBuffer.allocate(query.length * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         bytes.asFloatBuffer().put(query);
         return search(column, new UnsafeBuffer(bytes), 0, k, parameters);
+    }
+
+    /**
+     * Finds the k live rows of a multi-vector column with the best MaxSim, through its index. The score limit does not apply.
+     *
+     * @return null if the column has no index
+     * @throws VectorsException with INVALID_K, INVALID_EF or INVALID_VECTOR
+     */
+    default @Nullable Hits searchTokens(Column column, float[][] query, int k, SearchParameters parameters) {
+        return null;
     }
 
     /**

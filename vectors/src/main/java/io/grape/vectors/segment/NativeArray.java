@@ -6,6 +6,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.agrona.BitUtil;
 
 /**
  * A growable, zero-initialized array in native memory, for per-row data that is derived from the files. Entries never
@@ -14,6 +15,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 public final class NativeArray {
     private static final int FIRST_CHUNK_SHIFT = 8;
     private static final int FIRST_CHUNK_ENTRIES = 1 << FIRST_CHUNK_SHIFT;
+
+    private static final int CACHE_LINE_BYTES = 64;
+    private static final long MAX_PAGE_BYTES = 1 << 16;
 
     private final int width;
 
@@ -33,7 +37,8 @@ public final class NativeArray {
         int last = chunkOf(entries - 1);
         for (int chunk = 0; chunk <= last && chunks.get(last) == 0; chunk++) {
             if (chunks.get(chunk) == 0) {
-                long address = NativeMemory.allocateZeroed(((long) width * FIRST_CHUNK_ENTRIES) << chunk);
+                long address =
+                        NativeMemory.allocateZeroed((((long) width * FIRST_CHUNK_ENTRIES) << chunk) + CACHE_LINE_BYTES);
                 if (!chunks.compareAndSet(chunk, 0, address)) {
                     NativeMemory.free(address);
                 }
@@ -47,7 +52,29 @@ public final class NativeArray {
         int chunk = chunkOf(entry);
         long start = chunks.getAcquire(chunk);
         Objects.checkIndex(entry, start == 0 ? 0 : Integer.MAX_VALUE);
-        return start + (long) width * (entry + FIRST_CHUNK_ENTRIES - (FIRST_CHUNK_ENTRIES << chunk));
+        return BitUtil.align(start, CACHE_LINE_BYTES)
+                + (long) width * (entry + FIRST_CHUNK_ENTRIES - (FIRST_CHUNK_ENTRIES << chunk));
+    }
+
+    /** Returns the first entry, from the given one on, at which a number of entries are adjacent in memory. */
+    public static int nextRun(int entry, int length) {
+        int first = entry;
+        while (chunkOf(first) < chunkOf(first + length - 1)) {
+            first = (2 * FIRST_CHUNK_ENTRIES << chunkOf(first)) - FIRST_CHUNK_ENTRIES;
+        }
+        return first;
+    }
+
+    /** Frees the memory of most entries below the given one. They stay addressable, and any of their bytes may become zero. */
+    public void discardBelow(int entry) {
+        for (int chunk = 0; chunk <= chunkOf(entry) && chunks.get(chunk) != 0; chunk++) {
+            int first = (FIRST_CHUNK_ENTRIES << chunk) - FIRST_CHUNK_ENTRIES;
+            long from = BitUtil.align(address(first), MAX_PAGE_BYTES);
+            long to = address(first) + (long) width * Math.min(entry - first, FIRST_CHUNK_ENTRIES << chunk);
+            if (to - from >= MAX_PAGE_BYTES) {
+                NativeMemory.advise(from, (to - from) & -MAX_PAGE_BYTES, NativeMemory.Advice.DONT_NEED);
+            }
+        }
     }
 
     @HotPath

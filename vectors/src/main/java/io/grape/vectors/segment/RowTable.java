@@ -220,6 +220,11 @@ public final class RowTable implements AutoCloseable {
         return latestRevision(row) < 0 ? rows.verify(row) : files.vectorRecord(recordAt(row, sequence), row);
     }
 
+    /** Returns the sequence number at which a row got the sparse vectors and multi-vectors that it has in a snapshot. */
+    public long blobSequence(int row, long sequence) {
+        return field(vectorRecordAt(row, sequence), SEQUENCE);
+    }
+
     /** Returns the version of a row in a snapshot. */
     @HotPath
     public long version(int row, long sequence) {

@@ -1,0 +1,166 @@
+package io.grape.vectors.recall;
+
+import io.grape.platform.HotPath;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the level of effort for one kind of search from its audits. Thread-safe; searches read the choice without a lock.
+ *
+ * <p>The level falls only once a lower one meets the target by two standard errors, and rises only once the current one misses it.
+ * The gap between the two keeps it steady. Old audits fade slowly, so two tests detect that the queries have changed, and then forget
+ * them at once: a cumulative sum of the misses for harder queries (CUSUM; Page, 1954), and the latest block of audits for easier ones.
+ */
+public final class Calibration {
+    /** A search never takes more than this multiple of the default {@code ef}, nor less than its reciprocal. */
+    public static final int MAX_EFFORT = 16;
+
+    private static final int LEVELS_PER_DOUBLING = 3;
+    private static final int DEFAULT_LEVEL = LEVELS_PER_DOUBLING * Integer.numberOfTrailingZeros(MAX_EFFORT);
+
+    /** Number of levels of effort. */
+    public static final int LEVELS = 2 * DEFAULT_LEVEL + 1;
+
+    /** A block has this many audits, divided by the allowed miss. That is just enough to prove a target. */
+    private static final double BLOCK_MISSES = 1.28;
+
+    private static final int MIN_BLOCK_AUDITS = 64;
+    private static final int REMEMBERED_BLOCKS = 16;
+    private static final int SETTLING_BLOCKS = 6;
+
+    /** One audit adds at most this much towards the alarm, so that one failed query does not raise it. */
+    private static final double MAX_ALARM_MISS = 0.25;
+
+    /** The cumulative miss, beyond three times the allowed one, that shows a change of the queries. */
+    private static final double MIN_ALARM = 0.8;
+
+    /** Queries vary more under a lower target, so the alarm also allows the misses of this many audits. */
+    private static final int ALARM_AUDITS = 10;
+
+    private final Misses remembered = new Misses();
+    private final Misses sinceRise = new Misses();
+    private final Misses block = new Misses();
+    private double excessMiss;
+    private int auditsAtLevel;
+    private int level = DEFAULT_LEVEL;
+    private int defaultEf;
+    private long audits;
+    private volatile double effort = 1;
+    private volatile double target;
+    private volatile boolean isSettled;
+
+    /** Returns the multiple of the default {@code ef} at a level. */
+    public static double effortAt(int level) {
+        return Math.pow(2, (double) (level - DEFAULT_LEVEL) / LEVELS_PER_DOUBLING);
+    }
+
+    /** Returns the multiple of the default {@code ef} that meets a target. */
+    @HotPath
+    double effort(double wantedRecall) {
+        return wantedRecall <= target ? effort : Math.max(1, effort);
+    }
+
+    /** Returns the level that searches use. */
+    public synchronized int level() {
+        return level;
+    }
+
+    /** Returns whether further audits only watch for a change. */
+    @HotPath
+    boolean isSettled() {
+        return isSettled;
+    }
+
+    /**
+     * Records an audit.
+     *
+     * @param misses for each level, the share of the true results that it missed
+     * @param ef the default {@code ef} of the query
+     */
+    public synchronized void add(double[] misses, double wantedRecall, int ef) {
+        double allowed = 1 - wantedRecall;
+        double blockAudits = Math.max(MIN_BLOCK_AUDITS, BLOCK_MISSES / allowed);
+        audits++;
+        defaultEf = ef;
+        auditsAtLevel = wantedRecall == target ? auditsAtLevel + 1 : (int) blockAudits;
+        remembered.add(misses, 1 - 1 / (REMEMBERED_BLOCKS * blockAudits));
+        boolean isHarder = detectHarderQueries(misses, allowed);
+        detectEasierQueries(misses, allowed, blockAudits);
+
+        double excess = remembered.mean(level) - allowed;
+        if (isHarder || excess > (remembered.count() < blockAudits ? remembered.margin(level) / 2 : 0)) {
+            moveTo(Math.max(level, Math.min(sufficientLevel(allowed), remembered.lowestProved(allowed))));
+        } else if (auditsAtLevel >= blockAudits / 2) {
+            moveTo(Math.min(level, remembered.lowestProved(allowed)));
+        }
+        target = wantedRecall;
+        // Where even the highest effort misses the target, more audits would change nothing.
+        boolean isSuspect = excessMiss > alarm(allowed) / 3 && !isCapped();
+        isSettled = remembered.count() >= SETTLING_BLOCKS * blockAudits && !isSuspect;
+    }
+
+    private boolean detectHarderQueries(double[] misses, double allowed) {
+        double expected = 3 * allowed + remembered.mean(LEVELS - 1);
+        excessMiss = Math.max(0, excessMiss + Math.min(misses[level], MAX_ALARM_MISS + expected) - expected);
+        sinceRise.add(misses, 1);
+        boolean isAlarm = excessMiss > alarm(allowed);
+        if (isAlarm) {
+            remembered.replaceWith(sinceRise);
+            block.clear();
+        }
+        if (isAlarm || excessMiss == 0) {
+            sinceRise.clear();
+            excessMiss = 0;
+        }
+        return isAlarm;
+    }
+
+    private static double alarm(double allowed) {
+        return MIN_ALARM + ALARM_AUDITS * allowed;
+    }
+
+    private void detectEasierQueries(double[] misses, double allowed, double blockAudits) {
+        block.add(misses, 1);
+        if (block.count() >= blockAudits) {
+            if (block.lowestProved(allowed)
+                    <= Math.min(level, remembered.lowestProved(allowed)) - LEVELS_PER_DOUBLING) {
+                remembered.replaceWith(block);
+            }
+            block.clear();
+        }
+    }
+
+    /** Returns the next level that meets the target with room to spare, or that comes as close as any. */
+    private int sufficientLevel(double allowed) {
+        int next = level;
+        while (remembered.mean(next) > remembered.mean(LEVELS - 1) + allowed / 2) {
+            next++;
+        }
+        return next;
+    }
+
+    private void moveTo(int next) {
+        if (next != level) {
+            level = next;
+            effort = effortAt(next);
+            auditsAtLevel = 0;
+        }
+    }
+
+    private boolean isCapped() {
+        return remembered.mean(LEVELS - 1) - remembered.margin(LEVELS - 1) / 2 > 1 - target;
+    }
+
+    /** Returns what the audits show, or null if there were none. */
+    synchronized @Nullable RecallEstimate estimate(int columnId, SearchKind kind) {
+        return audits == 0
+                ? null
+                : new RecallEstimate(
+                        columnId,
+                        kind,
+                        1 - remembered.mean(level),
+                        Math.min(1, remembered.margin(level)),
+                        audits,
+                        (int) Math.round(defaultEf * effort),
+                        isCapped());
+    }
+}

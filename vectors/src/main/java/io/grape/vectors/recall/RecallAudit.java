@@ -1,0 +1,109 @@
+package io.grape.vectors.recall;
+
+import io.grape.platform.HotPath;
+import io.grape.vectors.search.RowFilter;
+import io.grape.vectors.search.SearchParameters;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import org.agrona.DirectBuffer;
+
+/**
+ * Holds the searches of one column to their recall target. They ask for their {@link #effort} and {@link #offer} their queries, and
+ * one thread compares some of those with exact results. Thread-safe.
+ */
+public final class RecallAudit {
+    private static final SearchKind[] KINDS = SearchKind.values();
+
+    private final int columnId;
+    private final Calibration[] calibrations;
+    private final QuerySamples[] samples = new QuerySamples[KINDS.length];
+    private int nextKind;
+
+    /** Starts with the default effort. */
+    public RecallAudit(int columnId) {
+        this(columnId, Arrays.stream(KINDS).map(_ -> new Calibration()).toArray(Calibration[]::new));
+    }
+
+    private RecallAudit(int columnId, Calibration[] calibrations) {
+        this.columnId = columnId;
+        this.calibrations = calibrations;
+        Arrays.setAll(samples, _ -> new QuerySamples());
+    }
+
+    /** Returns the audit for a compacted copy of the store. It shares the calibrations, but not the samples, whose filters name rows. */
+    public RecallAudit successor() {
+        return new RecallAudit(columnId, calibrations);
+    }
+
+    /** Returns the multiple of the default {@code ef} that a search needs. */
+    @HotPath
+    public double effort(int k, SearchParameters parameters) {
+        double target = parameters.recallTarget();
+        if (target == SearchParameters.NO_TARGET) {
+            return 1;
+        }
+        RowFilter filter = parameters.filter();
+        double effort = calibrations[SearchKind.of(k, filter != null).ordinal()].effort(target);
+        // Such a search is not audited, because finding its exact results would read every payload.
+        return filter != null && !filter.isExact()
+                ? Math.max(
+                        Math.max(1, effort),
+                        calibrations[SearchKind.of(k, false).ordinal()].effort(target))
+                : effort;
+    }
+
+    /**
+     * Offers an approximate search for auditing.
+     *
+     * @param length size of the query vectors
+     * @param defaultEf its {@code ef} at an effort of 1
+     */
+    @HotPath
+    public void offer(DirectBuffer query, int offset, int length, int k, int defaultEf, SearchParameters parameters) {
+        RowFilter filter = parameters.filter();
+        boolean isCalibrated = parameters.recallTarget() != SearchParameters.NO_TARGET
+                && parameters.ef() == SearchParameters.DEFAULT_EF
+                && parameters.effort() == 1;
+        if (isCalibrated && (filter == null || filter.isExact())) {
+            int kind = SearchKind.of(k, filter != null).ordinal();
+            samples[kind].offer(query, offset, length, k, defaultEf, parameters, !calibrations[kind].isSettled());
+        }
+    }
+
+    /** Returns whether a sample awaits its audit; with {@code isUrgent}, one whose calibration has not settled. */
+    public boolean hasSample(boolean isUrgent) {
+        for (int kind = 0; kind < KINDS.length; kind++) {
+            if (hasSample(kind, isUrgent)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasSample(int kind, boolean isUrgent) {
+        return !samples[kind].isEmpty() && !(isUrgent && calibrations[kind].isSettled());
+    }
+
+    /** Passes on such a sample, if there is one, and the calibration to which its audit belongs. The kinds take turns. */
+    public void auditNext(boolean isUrgent, BiConsumer<QuerySample, Calibration> auditor) {
+        for (int i = 0; i < KINDS.length; i++) {
+            int kind = nextKind;
+            nextKind = (kind + 1) % KINDS.length;
+            QuerySample sample = hasSample(kind, isUrgent) ? samples[kind].take(!calibrations[kind].isSettled()) : null;
+            if (sample != null) {
+                auditor.accept(sample, calibrations[kind]);
+                return;
+            }
+        }
+    }
+
+    /** Returns an estimate for each kind of search that has been audited. */
+    public List<RecallEstimate> estimates() {
+        return Arrays.stream(KINDS)
+                .map(kind -> calibrations[kind.ordinal()].estimate(columnId, kind))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+}
