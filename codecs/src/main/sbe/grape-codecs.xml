@@ -20,7 +20,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.grape.codecs.sbe"
                    id="7"
-                   version="7"
+                   version="8"
                    semanticVersion="0.1"
                    description="Grape wire protocol and journal records"
                    byteOrder="littleEndian">
@@ -654,6 +654,7 @@
             <data name="definition" id="11" type="varStringEncoding" description="JSON definition; empty from a data group"/>
         </group>
         <data name="automaticIndexes" id="14" type="varStringEncoding" description="JSON object with the paths of the automatic payload indexes by collection id; empty if there are none"/>
+        <data name="recall" id="15" type="varStringEncoding" sinceVersion="8" description="JSON object with the measured recall by collection id; empty if no search was audited"/>
     </sbe:message>
     <sbe:message name="StatusReply" id="45" description="Returns the status of a node and one of its replicas">
         <field name="sessionId" id="1" type="int64" description="Session id"/>

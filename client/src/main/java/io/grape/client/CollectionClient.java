@@ -38,6 +38,7 @@ import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.PayloadIndex;
+import io.grape.model.schema.RecallTarget;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorSpec;
@@ -532,6 +533,11 @@ public final class CollectionClient {
     /** Sets the search breadth of searches that specify none: 1 to 4,096, or 0 to let the server choose. */
     public CollectionInfo setDefaultEf(int ef) {
         return alter(List.of(new SchemaChange.SetDefaultEf(ef)));
+    }
+
+    /** Sets the mean recall to which the server tunes the search breadth: 0.5 to 0.999; see {@link CollectionInfo#recall}. */
+    public CollectionInfo setRecallTarget(double recall) {
+        return alter(List.of(RecallTarget.change(recall)));
     }
 
     /** Changes the given settings of strict mode, and keeps the others; see {@link #alter}. */

@@ -3,6 +3,7 @@ package io.grape.client.collection;
 import io.grape.model.Vector;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.MeasuredRecall;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorColumn;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.List;
  * @param unindexedPayloads number of rows that the group leaders have yet to add to their payload indexes
  * @param automaticIndexes sorted paths of the payload fields that some group leader indexes because filters scanned them
  * @param bytes stored size of one copy of the points, without indexes
+ * @param recall what the group leaders have measured of the searches that they served; of several groups, the worst
  */
 public record CollectionInfo(
         CollectionDefinition definition,
@@ -27,10 +29,11 @@ public record CollectionInfo(
         long unindexedVectors,
         long unindexedPayloads,
         List<String> automaticIndexes,
-        long bytes) {
-    /** Describes a collection without automatic indexes or a size. */
+        long bytes,
+        List<MeasuredRecall> recall) {
+    /** Describes a collection without automatic indexes, a size or audited searches. */
     public CollectionInfo(CollectionDefinition definition, long points, long unindexedVectors, long unindexedPayloads) {
-        this(definition, points, unindexedVectors, unindexedPayloads, List.of(), 0);
+        this(definition, points, unindexedVectors, unindexedPayloads, List.of(), 0, List.of());
     }
     /** Returns the id, which the cluster never reuses and a rename does not affect. */
     public int id() {

@@ -13,6 +13,7 @@ import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.PayloadIndex;
+import io.grape.model.schema.RecallTarget;
 import io.grape.model.schema.RecordedModel;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.Sharding;
@@ -27,7 +28,7 @@ import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The syntax of collection definitions. Grape adds the members {@code default_ef}, {@code expiry_field} and {@code payload_schema}. */
+/** The syntax of collection definitions. Grape adds the members {@code default_ef}, {@code recall_target}, {@code expiry_field} and {@code payload_schema}. */
 public final class SchemaCodec {
 
     /** The member for {@link TextAnalysis#extendedFolding}, which Qdrant lacks. */
@@ -49,6 +50,7 @@ public final class SchemaCodec {
             "quantization_config",
             "id_tracker",
             "rescoring_strategy",
+            RecallTarget.OPTION,
             StrictMode.OPTION);
     static final List<String> VECTOR_OPTIONS = List.of(
             "hnsw_config",

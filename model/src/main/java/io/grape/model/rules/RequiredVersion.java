@@ -12,6 +12,7 @@ import io.grape.model.filter.Filter;
 import io.grape.model.schema.Bm25Tokens;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.PayloadIndex;
+import io.grape.model.schema.RecallTarget;
 import io.grape.model.schema.RecordedModel;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.StrictMode;
@@ -87,6 +88,9 @@ public final class RequiredVersion {
     }
 
     private static int ofOptions(ObjectNode options) {
+        if (options.has(RecallTarget.OPTION)) {
+            return FeatureVersion.V6;
+        }
         boolean isNew = options.has("id_tracker")
                 || options.has("rescoring_strategy")
                 || options.path(StrictMode.OPTION).has(StrictMode.REQUIRE_TENANT_FILTER);

@@ -7,6 +7,7 @@ import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.PayloadIndex;
+import io.grape.model.schema.RecallTarget;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.SchemaInvariants;
 import io.grape.model.schema.VectorColumn;
@@ -21,6 +22,7 @@ public final class SchemaRules {
         schema.columns().forEach(SchemaRules::check);
         schema.indexes().values().forEach(SchemaRules::check);
         schema.indexes().keySet().forEach(ValueRules::check);
+        RecallTarget.check(schema.options());
         return SchemaInvariants.check(schema);
     }
 
@@ -61,7 +63,7 @@ public final class SchemaRules {
             }
             case SchemaChange.SetDefaultEf set -> {}
             case SchemaChange.SetMetadata set -> Payloads.check(set.members());
-            case SchemaChange.SetOptions set -> Payloads.check(set.options());
+            case SchemaChange.SetOptions set -> Payloads.check(RecallTarget.check(set.options()));
         }
         return change;
     }

@@ -30,7 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param indexes payload indexes, ordered by path
  * @param defaultEf search breadth of queries that specify none; 0 leaves the choice to the server
  * @param metadata application data about the collection
- * @param options the {@link StrictMode}, and Qdrant tuning options, which are stored and reported but have no effect
+ * @param options the {@link StrictMode}, the {@link RecallTarget}, and Qdrant tuning options, which are stored and reported but have no effect
  * @param sharding what selects the shard of a point; no schema change alters it
  * @param expiryField the datetime field at whose time a point is deleted, or null; see {@link #withExpiry}
  */

@@ -1,11 +1,14 @@
 package io.grape.cli;
 
 import io.grape.client.collection.CollectionInfo;
+import io.grape.model.json.RecallCodec;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.MeasuredRecall;
 import io.grape.model.schema.PayloadIndex;
+import io.grape.model.schema.RecallTarget;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import java.time.temporal.ChronoUnit;
@@ -30,6 +33,7 @@ final class CollectionReport {
                         .put("unindexedVectors", collection.unindexedVectors())
                         .put("unindexedPayloads", collection.unindexedPayloads())
                         .set("automaticIndexes", Trees.array(collection.automaticIndexes(), Trees::scalar))
+                        .set("recall", RecallCodec.encode(collection.schema(), collection.recall()))
                         .set("aliases", Trees.array(collection.aliases(), Trees::scalar))
                         .set("schema", SchemaCodec.encode(collection.schema())),
                 () -> details(collection).stream());
@@ -71,6 +75,10 @@ final class CollectionReport {
         if (schema.defaultEf() != 0) {
             lines.add("  default ef  " + schema.defaultEf());
         }
+        if (schema.options().has(RecallTarget.OPTION)) {
+            lines.add("  recall      target " + RecallTarget.of(schema));
+        }
+        collection.recall().forEach(measured -> lines.add("  recall      " + format(measured, schema)));
         if (!schema.metadata().isEmpty()) {
             lines.add("  metadata    " + schema.metadata());
         }
@@ -82,6 +90,18 @@ final class CollectionReport {
                     collection.unindexedPayloads()));
         }
         return lines;
+    }
+
+    private static String format(MeasuredRecall measured, CollectionSchema schema) {
+        return String.format(
+                Locale.ROOT,
+                "%.3f +/- %.3f in %s searches%s, ef %d%s",
+                measured.recall(),
+                measured.margin(),
+                measured.searches().replace('_', ' '),
+                measured.vector().isEmpty() ? "" : " of " + measured.vector(),
+                measured.ef(),
+                measured.capped() ? "; the target of " + RecallTarget.of(schema) + " costs too much" : "");
     }
 
     private static String type(PayloadIndex declared) {

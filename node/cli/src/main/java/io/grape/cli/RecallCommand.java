@@ -91,8 +91,9 @@ final class RecallCommand extends PointsCommand {
         try (GrapeClient client = options.connect()) {
             CollectionClient collection = shardKeys.select(client.fixedCollection(name));
             if (collection.info().schema().column(using).spec().kind() != VectorSpec.Kind.DENSE) {
-                throw new ArgumentException(
-                        "searches on vector '" + using + "' are always exact; choose a dense vector with --using");
+                throw new ArgumentException("vector '" + using
+                        + "' is not dense; choose another with --using. Sparse searches are always exact,"
+                        + " and grape collection describe shows the recall of multi-vector searches");
             }
             awaitIndexing(collection);
             boolean sampled = queries == null;

@@ -5,6 +5,7 @@ import io.grape.model.json.Input;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.rules.SchemaRules;
+import io.grape.model.schema.RecallTarget;
 import io.grape.model.schema.SchemaChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,13 @@ final class SchemaOptions {
     private @Nullable Integer defaultEf;
 
     @Option(
+            names = "--recall-target",
+            paramLabel = "RECALL",
+            description =
+                    "The recall to which the server tunes searches without an ef, from 0.5 to 0.999; at first 0.99")
+    private @Nullable Double recallTarget;
+
+    @Option(
             names = "--metadata",
             paramLabel = "JSON",
             description = "Merge these fields into the collection's metadata")
@@ -60,6 +68,10 @@ final class SchemaOptions {
         }
         if (defaultEf != null) {
             changes.add(new SchemaChange.SetDefaultEf(defaultEf));
+        }
+        if (recallTarget != null) {
+            double target = recallTarget;
+            changes.add(ArgumentException.parsing("--recall-target", () -> RecallTarget.change(target)));
         }
         if (metadata != null) {
             changes.add(JsonArguments.one(

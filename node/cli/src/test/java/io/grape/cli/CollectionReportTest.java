@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.collection.CollectionInfo;
 import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.MeasuredRecall;
 import io.grape.model.schema.Metric;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -12,6 +13,14 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 class CollectionReportTest {
+    @Test
+    void descriptionShowsMeasuredRecallAndThatItsTargetIsMissed() {
+        assertThat(describe())
+                .contains(
+                        "  recall      0.961 +/- 0.004 in filtered searches, ef 2048; the target of 0.99 costs too much");
+        assertThat(describe("--json")).contains("\"recall\":{\"target\":0.99,\"measured\":[{", "\"capped\":true");
+    }
+
     @Test
     void descriptionShowsAutomaticIndexes() {
         assertThat(describe()).contains("index       metadata.source (automatic)");
@@ -25,7 +34,13 @@ class CollectionReportTest {
         CollectionReport.describe(
                 command.printer,
                 new CollectionInfo(
-                        CollectionDefinition.of(1, "chunks", 2, Metric.DOT), 0, 0, 0, List.of("metadata.source"), 0));
+                        CollectionDefinition.of(1, "chunks", 2, Metric.DOT),
+                        0,
+                        0,
+                        0,
+                        List.of("metadata.source"),
+                        0,
+                        List.of(new MeasuredRecall("", "filtered", 0.9612, 0.004, 300, 2048, true))));
         return out.toString();
     }
 }

@@ -94,7 +94,8 @@ record LocalRead(RequestRouter router, int collectionId, long nameHash, Consiste
                 counts.unindexedVectors(),
                 counts.unindexedPayloads(),
                 counts.automaticIndexes(),
-                counts.bytes());
+                counts.bytes(),
+                counts.recall());
     }
 
     private LocalLink.Target target(int group, long timeoutNs) {

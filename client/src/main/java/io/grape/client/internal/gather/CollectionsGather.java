@@ -6,6 +6,8 @@ import io.grape.codecs.sbe.CollectionsReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.model.json.CatalogCodec;
+import io.grape.model.json.RecallCodec;
+import io.grape.model.schema.MeasuredRecall;
 import io.grape.model.stage.CollectionCounts;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +27,7 @@ public final class CollectionsGather extends Gather {
     private final Map<Integer, String> definitions = new TreeMap<>();
     private final Map<Integer, CollectionCounts> counts = new HashMap<>();
     private final Map<Integer, Set<String>> automaticIndexes = new HashMap<>();
+    private final Map<Integer, List<MeasuredRecall>> recall = new HashMap<>();
     private long revision;
     private long minRevision = Long.MAX_VALUE;
 
@@ -58,6 +61,7 @@ public final class CollectionsGather extends Gather {
                                 entry.bytes(),
                                 entry.unindexedVectors(),
                                 entry.unindexedPayloads(),
+                                List.of(),
                                 List.of()),
                         CollectionCounts::plus);
                 entry.skipDefinition();
@@ -69,6 +73,8 @@ public final class CollectionsGather extends Gather {
             union.addAll(automaticIndexes.getOrDefault(id, Set.of()));
             automaticIndexes.put(id, union);
         });
+        RecallCodec.decodeById(reply.recall())
+                .forEach((id, measured) -> recall.merge(id, measured, MeasuredRecall::worstOf));
     }
 
     @Override
@@ -89,7 +95,8 @@ public final class CollectionsGather extends Gather {
                     .unindexedPayloads(sum.unindexedPayloads())
                     .definition(definition);
         });
-        merged.automaticIndexes(CatalogCodec.encodeAutomaticIndexes(automaticIndexes));
+        merged.automaticIndexes(CatalogCodec.encodeAutomaticIndexes(automaticIndexes))
+                .recall(RecallCodec.encodeById(recall));
         target.onReply(merged.sbeTemplateId(), frame, 0, merged.limit());
     }
 }

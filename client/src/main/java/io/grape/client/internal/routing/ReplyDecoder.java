@@ -20,6 +20,7 @@ import io.grape.codecs.sbe.StatusReplyDecoder;
 import io.grape.codecs.sbe.UpdateReplyDecoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
 import io.grape.model.json.CatalogCodec;
+import io.grape.model.json.RecallCodec;
 import io.grape.model.log.LogDecoder;
 import io.grape.shards.health.Capacity;
 import io.grape.shards.health.Problem;
@@ -79,9 +80,10 @@ public final class ReplyDecoder {
 
     public static Listing collections(DirectBuffer buffer, int offset, List<Position> positions) {
         var reply = new CollectionsReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-        // The automatic indexes follow the collections.
+        // The automatic indexes and the recall follow the collections.
         reply.collections().forEach(CollectionsDecoder::sbeSkip);
         var automatic = CatalogCodec.decodeAutomaticIndexes(reply.automaticIndexes());
+        var recall = RecallCodec.decodeById(reply.recall());
         List<CollectionInfo> list = new ArrayList<>();
         for (CollectionsDecoder entry : reply.sbeRewind().collections()) {
             byte[] json = new byte[entry.definitionLength()];
@@ -92,7 +94,8 @@ public final class ReplyDecoder {
                     entry.unindexedVectors(),
                     entry.unindexedPayloads(),
                     automatic.getOrDefault(entry.collectionId(), List.of()),
-                    entry.bytes()));
+                    entry.bytes(),
+                    recall.getOrDefault(entry.collectionId(), List.of())));
         }
         return new Listing(List.copyOf(list), reply.revision(), reply.minRevision());
     }

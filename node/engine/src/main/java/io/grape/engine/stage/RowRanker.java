@@ -12,6 +12,7 @@ import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.RecallTarget;
 import io.grape.model.stage.IdPosition;
 import io.grape.model.stage.IdRestriction;
 import io.grape.model.stage.Ranking;
@@ -141,6 +142,13 @@ final class RowRanker {
             return entries(context.searcher()
                     .sparseTopK(vectors.column().id(), sparse.indices(), sparse.values(), limit, selection));
         }
+        SearchParameters parameters = searchParameters(vectors, limit).ef(request.ef());
+        Hits hits = parameters.isExact()
+                ? null
+                : view.searchTokens(vectors.column(), Similarity.rows(target), limit, parameters);
+        if (hits != null) {
+            return entries(hits);
+        }
         RowScorer scorer = vectors.scorer(target);
         return scan(
                 row -> Similarity.toScore(metric, scorer.similarity(row)),
@@ -174,6 +182,7 @@ final class RowRanker {
         return new SearchParameters()
                 .exact(request.exact() || !stage.prefetched().isEmpty() || request.limit() > MessageLimits.MAX_K)
                 .ef(request.ef() != 0 ? request.ef() : defaultEf(vectors.efFactor(), limit))
+                .recallTarget(RecallTarget.of(context.schema()))
                 .share(context.share())
                 .filter(selection.searchFilter())
                 .meter(context.meter());

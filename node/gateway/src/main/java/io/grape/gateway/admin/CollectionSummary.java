@@ -1,6 +1,7 @@
 package io.grape.gateway.admin;
 
 import io.grape.client.collection.CollectionInfo;
+import io.grape.model.json.RecallCodec;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
@@ -24,7 +25,8 @@ record CollectionSummary(
         List<Index> indexes,
         List<String> automaticIndexes,
         String expiryField,
-        ObjectNode strictMode) {
+        ObjectNode strictMode,
+        ObjectNode recall) {
     record Vector(String name, VectorSpec.Kind kind, int dimension, Metric metric, Datatype datatype, String model) {
         static Vector of(VectorColumn column) {
             VectorSpec spec = column.spec();
@@ -58,6 +60,7 @@ record CollectionSummary(
                         .toList(),
                 info.automaticIndexes(),
                 Objects.toString(info.schema().expiryField(), ""),
-                strict.config());
+                strict.config(),
+                RecallCodec.encode(info.schema(), info.recall()));
     }
 }

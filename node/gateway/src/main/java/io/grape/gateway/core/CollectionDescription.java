@@ -6,6 +6,7 @@ import com.google.common.cache.LoadingCache;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;
+import io.grape.model.json.RecallCodec;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.Bm25Tokens;
@@ -62,6 +63,9 @@ final class CollectionDescription {
                 .put("indexed_vectors_count", Math.max(0, vectors - info.unindexedVectors()))
                 .put("segments_count", client.groupIds().size())
                 .set("config", CONFIGS.getUnchecked(info.schema()));
+        if (!info.recall().isEmpty()) {
+            tree.set("recall", RecallCodec.encode(info.schema(), info.recall()));
+        }
         ObjectNode indexes = tree.putObject("payload_schema");
         Iterator<Long> points = collection
                 .indexedPoints(List.copyOf(info.schema().indexes().keySet()))

@@ -393,6 +393,21 @@ components:
         automatic_indexes: {type: array, items: {type: string}, description: Paths of the fields with an automatic payload index}
         expiry_field: {type: string, description: Empty if points do not expire}
         strict_mode: {type: object, description: The strict_mode_config; it has limits only while it is enabled}
+        recall:
+          type: object
+          properties:
+            target: {type: number}
+            measured: {type: array, items: {$ref: '#/components/schemas/MeasuredRecall'}}
+    MeasuredRecall:
+      type: object
+      properties:
+        vector: {type: string}
+        searches: {type: string, enum: [plain, filtered, large, filtered_large]}
+        recall: {type: number}
+        margin: {type: number, description: Twice the standard error}
+        audits: {type: integer, format: int64}
+        ef: {type: integer}
+        capped: {type: boolean, description: Whether the target is missed because it would cost too much}
     DroppedCollection:
       type: object
       properties:

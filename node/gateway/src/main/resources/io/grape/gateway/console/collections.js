@@ -93,6 +93,16 @@ function strictLimits({ enabled, ...limits }) {
     ['Value', ([, value]) => JSON.stringify(value), 'number']));
 }
 
+function measuredRecall({ target, measured }) {
+  return measured.length > 0 && card('Measured recall', table(measured,
+    ['Vector', ({ vector }) => vectorName(vector)],
+    ['Searches', ({ searches }) => searches.replace('_', ', ')],
+    ['Target', ({ capped }) => [`${toNumber(target)} `, capped && badge('yellow', 'Costs too much')]],
+    ['Recall', ({ recall, margin }) => `${toNumber(recall).toFixed(3)} ± ${toNumber(margin).toFixed(3)}`, 'number'],
+    ['ef', ({ ef }) => count(ef), 'number'],
+    ['Audits', ({ audits }) => count(audits), 'number']));
+}
+
 /** `allowed` lowers a number of points to what strict mode lets one request return. */
 function pointTools(path, collection, allowed, signal) {
   const open = pointOpener(path, () => tools.forEach((tool) => tool.reload()), signal);
@@ -124,6 +134,7 @@ export function collectionPage(name, signal) {
         Expiry: collection.expiry_field ? h('code', {}, collection.expiry_field) : 'Off',
         'Strict mode': collection.strict_mode.enabled ? 'On' : 'Off',
       }),
+      measuredRecall(collection.recall),
       strictLimits(collection.strict_mode),
       schema(collection, createIndexButton(path, () => collection.indexes, onAltered), (field) => dropIndexButton(path, field, onAltered)));
     if (!tools.hasChildNodes()) {

@@ -9,6 +9,8 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.common.security.Principal;
 import io.grape.engine.filter.Expiry;
 import io.grape.model.json.CatalogCodec;
+import io.grape.model.json.RecallCodec;
+import io.grape.model.schema.MeasuredRecall;
 import io.grape.model.stage.CollectionCounts;
 import io.grape.reads.points.ReadHandler;
 import io.grape.reads.points.ReadMeter;
@@ -53,6 +55,7 @@ public record ListCollectionsHandler(EpochClock expiryClock, ResponseSender repl
         CollectionsReplyEncoder.CollectionsEncoder entries = collections.collectionsCount(all.size());
         long timeMs = listsDropped ? Expiry.NO_TIME : expiryClock.time();
         Map<Integer, List<String>> automatic = new TreeMap<>();
+        Map<Integer, List<MeasuredRecall>> recall = new TreeMap<>();
         for (CollectionDescriptor collection : all) {
             byte[] definition = collection.encodedDefinition();
             CollectionCounts counts = Listings.counts(group, collection.id(), timeMs, meter);
@@ -64,8 +67,11 @@ public record ListCollectionsHandler(EpochClock expiryClock, ResponseSender repl
                     .unindexedPayloads(counts.unindexedPayloads())
                     .putDefinition(definition, 0, isMetadata ? definition.length : 0);
             automatic.put(collection.id(), counts.automaticIndexes());
+            recall.put(collection.id(), counts.recall());
         }
-        collections.automaticIndexes(CatalogCodec.encodeAutomaticIndexes(automatic));
+        collections
+                .automaticIndexes(CatalogCodec.encodeAutomaticIndexes(automatic))
+                .recall(RecallCodec.encodeById(recall));
         replies.send(request.sessionId(), reply, collections.limit());
         return ErrorCode.OK;
     }

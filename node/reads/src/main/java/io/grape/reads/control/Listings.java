@@ -86,6 +86,7 @@ public final class Listings {
                 isEmpty ? 0 : local.store().liveBytes(),
                 local.store().unindexedRows(),
                 local.store().payloadIndex().pendingRows(),
-                local.store().payloadIndex().automaticPaths());
+                local.store().payloadIndex().automaticPaths(),
+                local.measuredRecall());
     }
 }

@@ -12,6 +12,7 @@ import io.grape.engine.trace.PlanText;
 import io.grape.model.filter.Filter;
 import io.grape.model.key.StoredIds;
 import io.grape.model.log.SearchFilters;
+import io.grape.model.schema.RecallTarget;
 import io.grape.model.stage.StagePlan;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardCoverage;
@@ -122,6 +123,7 @@ public final class SearchHandler implements ReadHandler {
         parameters.reset();
         parameters.ef(ef > 0 || isExact ? ef : read.collection().schema().defaultEf());
         parameters.exact(isExact).scoreLimit(search.scoreLimit());
+        parameters.recallTarget(RecallTarget.of(read.collection().schema()));
         return ErrorCode.OK;
     }
 

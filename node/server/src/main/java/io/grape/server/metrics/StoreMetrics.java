@@ -22,6 +22,7 @@ public record StoreMetrics(MetricRegistrar registrar, Supplier<List<GroupView>> 
 
     /** Registers the store metrics. */
     public void register() {
+        new RecallMetrics(registrar, groups).register();
         registrar.longGauge(
                 "grape_store_bytes",
                 "Bytes of memory-mapped files that hold vectors, payloads and id maps.",

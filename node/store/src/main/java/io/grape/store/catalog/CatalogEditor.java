@@ -19,6 +19,7 @@ import io.grape.model.schema.CollectionDefinition.Drop;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.PayloadIndex;
+import io.grape.model.schema.RecallTarget;
 import io.grape.model.schema.RecordedModel;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.SchemaInvariants;
@@ -488,6 +489,8 @@ public final class CatalogEditor {
                 && actual.metadata()
                         .properties()
                         .containsAll(requested.metadata().properties())
+                && (!requested.options().has(RecallTarget.OPTION)
+                        || RecallTarget.of(requested) == RecallTarget.of(actual))
                 && (requested.defaultEf() == 0 || requested.defaultEf() == actual.defaultEf());
     }
 

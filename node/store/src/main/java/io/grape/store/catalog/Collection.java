@@ -3,12 +3,15 @@ package io.grape.store.catalog;
 import io.grape.engine.update.PointDraft;
 import io.grape.model.json.RecordedBm25;
 import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.MeasuredRecall;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorSpec;
 import io.grape.platform.HotPath;
 import io.grape.store.storage.CollectionStore;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -92,5 +95,24 @@ public final class Collection extends CollectionDescriptor {
     /** Returns whether a request's {@link StrictMode#requestHash} is 0, or fits this collection's names and schema. */
     public boolean matchesName(long nameHash) {
         return nameHash == 0 || Arrays.binarySearch(nameHashes, nameHash) >= 0;
+    }
+
+    /** Returns what this replica has measured of the searches that follow the recall target. Thread-safe. */
+    public List<MeasuredRecall> measuredRecall() {
+        return store().recallEstimates().stream()
+                .flatMap(estimate -> schema().columns().stream()
+                        .filter(column -> column.id() == estimate.columnId())
+                        // A default ef overrides the target, so earlier audits no longer describe the searches.
+                        .filter(column ->
+                                schema().defaultEf() == 0 || column.spec().kind() != VectorSpec.Kind.DENSE)
+                        .map(column -> new MeasuredRecall(
+                                column.name(),
+                                estimate.kind().name().toLowerCase(Locale.ROOT),
+                                estimate.recall(),
+                                estimate.margin(),
+                                estimate.audits(),
+                                estimate.ef(),
+                                estimate.isCapped())))
+                .toList();
     }
 }

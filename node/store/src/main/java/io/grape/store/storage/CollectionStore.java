@@ -10,6 +10,7 @@ import io.grape.vectors.ShardRowIndex;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.recall.RecallEstimate;
 import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.StoreDamage;
 import java.util.List;
@@ -107,6 +108,11 @@ public interface CollectionStore extends AutoCloseable {
     /** Returns the number of rows that await insertion into a graph, which searches scan linearly. */
     default long unindexedRows() {
         return 0;
+    }
+
+    /** Returns what audits have measured of the searches with a recall target. Thread-safe. */
+    default List<RecallEstimate> recallEstimates() {
+        return List.of();
     }
 
     /** Returns the {@link StoreView#sequence} of the published writes. */

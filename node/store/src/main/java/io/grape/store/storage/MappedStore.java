@@ -15,6 +15,7 @@ import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.recall.RecallEstimate;
 import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.StoreDamage;
 import java.util.List;
@@ -76,6 +77,11 @@ public final class MappedStore implements CollectionStore {
     @Override
     public void setIndexingPaused(boolean isPaused) {
         collection.setIndexingPaused(isPaused);
+    }
+
+    @Override
+    public List<RecallEstimate> recallEstimates() {
+        return collection.points().recallEstimates();
     }
 
     @Override
