@@ -2,7 +2,6 @@ package io.grape.vectors.graph;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Metric;
 
 /**
@@ -39,15 +38,12 @@ final class BoundedScorer {
     private static final int SUMS_PER_COSINE = 3;
 
     private final CodeBounds bounds;
-    private final NodeFiles nodes;
+    private final VerifiedProducts products;
     private final QuantizedScorer codes;
     private final Metric metric;
-    private final int codeStride;
     private final double summationError;
     private final float[] levels;
-    private final long[] addresses = new long[CodeBounds.MAX_BLOCK_ROWS + 1];
     private final int[] sums = new int[CodeBounds.MAX_BLOCK_ROWS + 1];
-    private final long[] checksumLanes = Kernels.newChecksumLanes();
 
     private double queryNorm;
     private double queryError;
@@ -57,11 +53,10 @@ final class BoundedScorer {
 
     BoundedScorer(VectorGraph graph, QuantizedScorer codes) {
         this.bounds = graph.bounds();
-        this.nodes = graph.nodes();
+        this.products = new VerifiedProducts(graph, codes);
         this.codes = codes;
         this.metric = graph.rows().metric();
-        this.codeStride = nodes.layout().codeStride();
-        this.levels = new float[nodes.layout().paddedDimension()];
+        this.levels = new float[graph.paddedDimension()];
         this.summationError = summationError(levels.length);
     }
 
@@ -102,6 +97,7 @@ final class BoundedScorer {
     /** Takes over the query for which the {@link QuantizedScorer} was last prepared, given before and after its transform. */
     @HotPath
     void prepare(float[] query, float[] transformed) {
+        products.reset();
         int[] quantized = codes.quantizedQuery();
         boolean fitsKernel = true;
         double levelSum = 0;
@@ -129,19 +125,17 @@ final class BoundedScorer {
     int retainWithin(int[] rows, int count, float threshold) {
         int mask = bounds.blockRows() - 1;
         long block = AddressSpace.bounded(bounds.blockAddress(rows[0]));
-        long firstCode = nodes.codeAddress(nodes.baseAddressesAcquire(), rows[0] & ~mask);
-        for (int i = 0; i < count; i++) {
-            addresses[i] = firstCode + (long) (rows[i] & mask) * codeStride;
-        }
-        // In this order, the slower kernel's arithmetic overlaps with loading the codes from memory.
-        codes.multiply(addresses, count, sums);
-        if (Kernels.checksum(firstCode, bounds.blockRows() * codeStride, checksumLanes) != CodeBounds.checksum(block)) {
+        if (!products.multiply(rows, count, sums)) {
             return count;
         }
 
         double reach = metric == Metric.DOT ? 0 : maxDistance(threshold) + queryError;
+        int minSum = minCompetitiveSum(block, reach, threshold);
         int retained = 0;
         for (int i = 0; i < count; i++) {
+            if (sums[i] < minSum) {
+                continue;
+            }
             long row = CodeBounds.rowAddress(block, rows[i] & mask);
             double scale = CodeBounds.scale(row);
             double error = CodeBounds.error(row);
@@ -157,6 +151,22 @@ final class BoundedScorer {
             }
         }
         return retained;
+    }
+
+    /** Solves the bound for the kernel's sum, with the worst values of a block. One comparison then rules out most rows. */
+    @HotPath
+    private int minCompetitiveSum(long block, double reach, float threshold) {
+        double error = CodeBounds.maxError(block);
+        double minProduct = metric == Metric.DOT
+                ? -(threshold
+                        + UNDERFLOW_ERROR * UNDERFLOW_ERROR
+                        + queryError * Math.sqrt(CodeBounds.maxSquaredCode(block))
+                        + queryNorm * error)
+                : (squaredQuantizedQuery + CodeBounds.minSquaredCode(block) - (reach + error) * (reach + error)) / 2;
+        // The largest scale is the worst one only for a positive product. The comparison is false for NaN.
+        return minProduct > 0
+                ? (int) (zeroPointCorrection + minProduct / (CodeBounds.maxScale(block) * step) - 1)
+                : Integer.MIN_VALUE;
     }
 
     /** Returns the largest true distance at which the computed score of a row can still reach a threshold. */

@@ -1,6 +1,7 @@
 package io.grape.vectors.graph;
 
 import static io.grape.platform.AddressSpace.ALL;
+import static java.lang.foreign.ValueLayout.JAVA_DOUBLE;
 import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
@@ -19,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * A block in native memory
  * size  field          meaning
  *    8  checksum       of the block's codes, see {@link io.grape.vectors.kernel.Kernels#checksum}
+ *    8  maxScale       the extremes of the rows' values below, as float64
+ *    8  maxError       infinite or NaN if a row has no bound or a negative scale
+ *    8  minSquaredCode of |scale * u|^2
+ *    8  maxSquaredCode likewise
  * then for each row:
  *    4  scale
  *    4  squaredLevels  |u|^2, which a float holds exactly
@@ -35,6 +40,7 @@ public final class CodeBounds {
     /** Shorter vectors are about as fast to score as their codes. */
     private static final int MIN_DIMENSION = 48;
 
+    private static final int HEADER_BYTES = Long.BYTES + 4 * Double.BYTES;
     private static final int ROW_BYTES = 3 * Float.BYTES;
 
     private final VectorGraph graph;
@@ -50,7 +56,7 @@ public final class CodeBounds {
         int blockRows = Math.min(MAX_BLOCK_ROWS, layout.nodesPerFile());
         this.graph = graph;
         this.blockShift = Integer.numberOfTrailingZeros(blockRows);
-        this.blocks = nodes.newArray(Long.BYTES + blockRows * ROW_BYTES);
+        this.blocks = nodes.newArray(HEADER_BYTES + blockRows * ROW_BYTES);
         this.isUseful = NodeScorer.prefersCodes(rows, layout) && layout.dimension() >= MIN_DIMENSION;
     }
 
@@ -93,8 +99,28 @@ public final class CodeBounds {
             ALL.set(JAVA_FLOAT, rowAddress(block, i) + Float.BYTES, meter.squaredLevels());
             ALL.set(JAVA_FLOAT, rowAddress(block, i) + 2 * Float.BYTES, meter.error());
         }
+        writeExtremes(block);
         coveredRows = first + blockRows();
         return 1;
+    }
+
+    private void writeExtremes(long block) {
+        double maxScale = 0;
+        double maxError = 0;
+        double minSquaredCode = Double.POSITIVE_INFINITY;
+        double maxSquaredCode = 0;
+        for (int i = 0; i < blockRows(); i++) {
+            long row = rowAddress(block, i);
+            double scale = scale(row);
+            maxScale = Math.max(maxScale, scale);
+            maxError = Math.max(maxError, scale >= 0 ? error(row) : Double.POSITIVE_INFINITY);
+            minSquaredCode = Math.min(minSquaredCode, scale * scale * squaredLevels(row));
+            maxSquaredCode = Math.max(maxSquaredCode, scale * scale * squaredLevels(row));
+        }
+        ALL.set(JAVA_DOUBLE, block + Long.BYTES, maxScale);
+        ALL.set(JAVA_DOUBLE, block + Long.BYTES + Double.BYTES, maxError);
+        ALL.set(JAVA_DOUBLE, block + Long.BYTES + 2 * Double.BYTES, minSquaredCode);
+        ALL.set(JAVA_DOUBLE, block + Long.BYTES + 3 * Double.BYTES, maxSquaredCode);
     }
 
     /** Returns the address of the block that contains a covered row. */
@@ -109,8 +135,28 @@ public final class CodeBounds {
     }
 
     @HotPath
+    static double maxScale(long blockAddress) {
+        return ALL.get(JAVA_DOUBLE, blockAddress + Long.BYTES);
+    }
+
+    @HotPath
+    static double maxError(long blockAddress) {
+        return ALL.get(JAVA_DOUBLE, blockAddress + Long.BYTES + Double.BYTES);
+    }
+
+    @HotPath
+    static double minSquaredCode(long blockAddress) {
+        return ALL.get(JAVA_DOUBLE, blockAddress + Long.BYTES + 2 * Double.BYTES);
+    }
+
+    @HotPath
+    static double maxSquaredCode(long blockAddress) {
+        return ALL.get(JAVA_DOUBLE, blockAddress + Long.BYTES + 3 * Double.BYTES);
+    }
+
+    @HotPath
     static long rowAddress(long blockAddress, int indexInBlock) {
-        return blockAddress + Long.BYTES + (long) indexInBlock * ROW_BYTES;
+        return blockAddress + HEADER_BYTES + (long) indexInBlock * ROW_BYTES;
     }
 
     @HotPath
