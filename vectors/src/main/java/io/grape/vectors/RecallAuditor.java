@@ -51,7 +51,7 @@ public final class RecallAuditor implements AutoCloseable {
         }
         try {
             if (measure(view.begin(), sample, calibration.level())) {
-                calibration.add(misses, sample.target(), sample.defaultEf());
+                calibration.add(misses, sample.target(), sample.defaultEf(), sample.k());
             }
         } catch (DamagedPointException _) {
             // The store has recorded the point for repair, and this query has no true results.

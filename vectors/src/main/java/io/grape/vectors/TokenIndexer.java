@@ -8,6 +8,7 @@ import io.grape.vectors.segment.StoreFiles;
 import io.grape.vectors.tokens.TokenIndex;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ public final class TokenIndexer implements ColumnIndexer {
     private boolean isServed;
     private long retrainingTokens;
     private volatile TokenIndex.Coverage served = TokenIndex.Coverage.NONE;
-    private volatile long progress;
+    private final AtomicLong progress = new AtomicLong();
 
     /** Creates the only indexer of a column that {@linkplain TokenIndex#suits suits} the index. */
     public TokenIndexer(PointStore store, Column column) {
@@ -61,7 +62,7 @@ public final class TokenIndexer implements ColumnIndexer {
                 isServed = true;
             }
             served = isServed ? index.coverage() : served;
-            progress += steps;
+            progress.addAndGet(steps);
             return steps;
         } finally {
             view.end();
@@ -154,7 +155,7 @@ public final class TokenIndexer implements ColumnIndexer {
 
     @Override
     public long progress() {
-        return progress;
+        return progress.get();
     }
 
     @Override

@@ -88,7 +88,7 @@ final class TokenSearch implements Hits {
             RowScorer exactScorer = MaxSimScorer.of(view, column, query, arena);
             if (!parameters.isExact() && matches > (long) CANDIDATES_PER_EF * plannedEf) {
                 ef = plannedEf;
-                RoaringBitmap unknown = RoaringBitmap.and(rows, uncoveredRows(coverage));
+                RoaringBitmap unknown = uncoveredRows(rows, coverage);
                 TokenScorer scorer = new TokenScorer(index, query, arena);
                 rescore(
                         candidates(index, RoaringBitmap.andNot(rows, unknown), unknown, scorer),
@@ -153,16 +153,16 @@ final class TokenSearch implements Hits {
         return best;
     }
 
-    /** Returns the rows that were appended or revised since the index was last published. */
-    private RoaringBitmap uncoveredRows(TokenIndex.Coverage coverage) {
-        RoaringBitmap rows = RoaringBitmap.bitmapOfRange(coverage.rows(), Math.max(coverage.rows(), view.rowCount()));
+    /** Returns those of some rows that were appended or revised since the index was last published. */
+    private RoaringBitmap uncoveredRows(RoaringBitmap among, TokenIndex.Coverage coverage) {
+        RoaringBitmap rows = RoaringBitmap.bitmapOfRange(coverage.rows(), Math.max(coverage.rows(), among.last() + 1L));
         RecordTable revisions = store.rows().files().revisions();
         int end = revisions.countUpTo(StoreFiles.SEQUENCE, view.sequence());
         for (int revision = coverage.revisions(); revision < end; revision++) {
             meter.charge(Long.SIZE);
             rows.add((int) RecordTable.field(revisions.verify(revision), StoreFiles.ROW));
         }
-        return rows;
+        return RoaringBitmap.and(rows, among);
     }
 
     /** Collects candidates for as long as they may be among the results, judging by the errors of their estimates so far. */

@@ -256,7 +256,7 @@ final class ArrayKernels {
                 int lane = TokenScan.laneOf(query);
                 int sum = 0;
                 for (int group = 0; group < 2 * codeBytes; group++) {
-                    int bits = signs[group >> 1] >> (group & 1) * TokenScan.GROUP_DIMENSIONS & 15;
+                    int bits = (signs[group >> 1] >> ((group & 1) * TokenScan.GROUP_DIMENSIONS)) & 15;
                     sum += entries[group * groupBytes + bits * TokenScan.LANES + lane];
                 }
                 float score = step * terms[1] * sum + terms[0];

@@ -13,13 +13,13 @@ import org.agrona.concurrent.SystemNanoClock;
  */
 public final class AuditBudget {
     /** The share of the process's CPU time, or of one processor if it uses less. With the wake-ups, that stays below 2 %. */
-    private static final double STEADY_SHARE = 0.015;
+    private static final double STEADY_SHARE = 0.0125;
 
     /** The share of one processor that an idle node adds. */
     private static final double IDLE_SHARE = 0.3;
 
     /** A node is idle while its other work takes less than this share of its processors. */
-    private static final double MAX_IDLE_LOAD = 0.3;
+    private static final double MAX_IDLE_LOAD = 0.25;
 
     /** The kernel counts CPU time in ticks of 10 ms. */
     private static final long MIN_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);

@@ -1,6 +1,7 @@
 package io.grape.vectors.recall;
 
 import io.grape.platform.HotPath;
+import io.grape.vectors.search.SearchPlanner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,14 @@ public final class Calibration {
     /** Queries vary more under a lower target, so the alarm also allows the misses of this many audits. */
     private static final int ALARM_AUDITS = 10;
 
+    /** A small part of the alarm suffices to ask for more audits. */
+    private static final int SUSPICION_DIVISOR = 8;
+
+    /** A high target keeps a quarter of the default {@code ef}. Less would save microseconds, and fail harder queries badly. */
+    private static final double HIGH_TARGET = 0.98;
+
+    private static final int MIN_HIGH_LEVEL = DEFAULT_LEVEL - 2 * LEVELS_PER_DOUBLING;
+
     private final Misses remembered = new Misses();
     private final Misses sinceRise = new Misses();
     private final Misses block = new Misses();
@@ -43,6 +52,7 @@ public final class Calibration {
     private int auditsAtLevel;
     private int level = DEFAULT_LEVEL;
     private int defaultEf;
+    private int minEf;
     private long audits;
     private volatile double effort = 1;
     private volatile double target;
@@ -75,26 +85,30 @@ public final class Calibration {
      *
      * @param misses for each level, the share of the true results that it missed
      * @param ef the default {@code ef} of the query
+     * @param k its number of results
      */
-    public synchronized void add(double[] misses, double wantedRecall, int ef) {
+    public synchronized void add(double[] misses, double wantedRecall, int ef, int k) {
         double allowed = 1 - wantedRecall;
         double blockAudits = Math.max(MIN_BLOCK_AUDITS, BLOCK_MISSES / allowed);
         audits++;
         defaultEf = ef;
+        minEf = k;
         auditsAtLevel = wantedRecall == target ? auditsAtLevel + 1 : (int) blockAudits;
         remembered.add(misses, 1 - 1 / (REMEMBERED_BLOCKS * blockAudits));
         boolean isHarder = detectHarderQueries(misses, allowed);
         detectEasierQueries(misses, allowed, blockAudits);
 
+        int lowestLevel = wantedRecall < HIGH_TARGET ? 0 : MIN_HIGH_LEVEL;
         double excess = remembered.mean(level) - allowed;
         if (isHarder || excess > (remembered.count() < blockAudits ? remembered.margin(level) / 2 : 0)) {
             moveTo(Math.max(level, Math.min(sufficientLevel(allowed), remembered.lowestProved(allowed))));
         } else if (auditsAtLevel >= blockAudits / 2) {
-            moveTo(Math.min(level, remembered.lowestProved(allowed)));
+            moveTo(Math.max(lowestLevel, Math.min(level, remembered.lowestProved(allowed))));
         }
+        moveTo(Math.max(level, lowestLevel));
         target = wantedRecall;
         // Where even the highest effort misses the target, more audits would change nothing.
-        boolean isSuspect = excessMiss > alarm(allowed) / 3 && !isCapped();
+        boolean isSuspect = excessMiss > alarm(allowed) / SUSPICION_DIVISOR && !isCapped();
         isSettled = remembered.count() >= SETTLING_BLOCKS * blockAudits && !isSuspect;
     }
 
@@ -160,7 +174,7 @@ public final class Calibration {
                         1 - remembered.mean(level),
                         Math.min(1, remembered.margin(level)),
                         audits,
-                        (int) Math.round(defaultEf * effort),
+                        Math.clamp(Math.round(defaultEf * effort), minEf, SearchPlanner.MAX_EF),
                         isCapped());
     }
 }

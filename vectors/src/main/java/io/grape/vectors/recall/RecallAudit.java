@@ -13,6 +13,7 @@ import org.agrona.DirectBuffer;
  * Holds the searches of one column to their recall target. They ask for their {@link #effort} and {@link #offer} their queries, and
  * one thread compares some of those with exact results. Thread-safe.
  */
+@SuppressWarnings("EnumOrdinal") // the ordinals index arrays in memory only
 public final class RecallAudit {
     private static final SearchKind[] KINDS = SearchKind.values();
 

@@ -60,7 +60,7 @@ public final class NativeArray {
     public static int nextRun(int entry, int length) {
         int first = entry;
         while (chunkOf(first) < chunkOf(first + length - 1)) {
-            first = (2 * FIRST_CHUNK_ENTRIES << chunkOf(first)) - FIRST_CHUNK_ENTRIES;
+            first = (FIRST_CHUNK_ENTRIES << (chunkOf(first) + 1)) - FIRST_CHUNK_ENTRIES;
         }
         return first;
     }

@@ -73,6 +73,13 @@ class CalibrationTest {
     }
 
     @Test
+    void trivialQueriesLeaveAHighTargetAQuarterOfTheDefault() {
+        audit(0, 0.99, 1_000);
+
+        assertThat(calibration.effort(0.99)).isEqualTo(0.25);
+    }
+
+    @Test
     void oneFailedQueryDoesNotMoveASettledEffortFar() {
         audit(EASY, 0.99, 3_000);
         int level = calibration.level();
@@ -114,7 +121,7 @@ class CalibrationTest {
                     misses[level] += luck < hardness * miss(missByDefault, Calibration.effortAt(level)) ? 0.1 : 0;
                 }
             }
-            calibration.add(misses, target, 128);
+            calibration.add(misses, target, 128, 10);
         }
     }
 }
