@@ -2,6 +2,7 @@ package io.grape.benchmarks.convert;
 
 import io.grape.benchmarks.harness.Datasets;
 import io.grape.benchmarks.vectors.data.GlossEmbedding;
+import io.grape.benchmarks.vectors.data.GlossModel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -10,11 +11,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code grape convert glosses}: generates the minilm-384 dataset. */
+/** {@code grape convert glosses}: generates a dataset of real embeddings. */
 @Command(
         name = "glosses",
         mixinStandardHelpOptions = true,
-        description = "Generates the minilm-384 dataset by embedding WordNet glosses. Resumes an interrupted run.",
+        description = "Generates minilm-384 or mpnet-768 by embedding WordNet glosses. Resumes an interrupted run.",
         footerHeading = "%nExamples:%n",
         footer = "  grape convert glosses --rows 1000")
 @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -28,6 +29,9 @@ final class EmbedCommand implements Callable<Integer> {
             description = "Total number of rows in the dataset (default: ${DEFAULT-VALUE}).")
     private int rows;
 
+    @Option(names = "--model", defaultValue = "minilm", description = "minilm or mpnet (default: ${DEFAULT-VALUE}).")
+    private GlossModel model;
+
     @Option(
             names = "--work",
             paramLabel = "DIR",
@@ -38,7 +42,7 @@ final class EmbedCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
 
-        Path file = GlossEmbedding.run(Datasets.CHECKOUT, workDirectory, rows);
+        Path file = GlossEmbedding.run(Datasets.CHECKOUT, workDirectory, model, rows);
         spec.commandLine().getOut().println("written to " + file);
         return 0;
     }

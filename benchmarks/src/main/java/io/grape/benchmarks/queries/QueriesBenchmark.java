@@ -9,6 +9,7 @@ import io.grape.benchmarks.qdrant.QdrantProcess;
 import io.grape.benchmarks.report.RatioChart;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.vectors.data.Corpus;
+import io.grape.benchmarks.vectors.data.GlossModel;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.benchmarks.vectors.data.VectorSets;
 import io.grape.cli.OptionRules;
@@ -227,7 +228,7 @@ public final class QueriesBenchmark extends ClusterBenchmark {
         if (suite == Suite.FEATURES) {
             return datasets.prepare(Objects.requireNonNullElse(datasetName, "latent-1024"), rows());
         }
-        if (datasetName == null && !Files.exists(datasets.workDirectory().resolve(VectorSets.GLOSSES_FILE))) {
+        if (datasetName == null && !Files.exists(GlossModel.MINILM.glossFile(datasets.workDirectory()))) {
             note("synthetic data", "minilm-384 is missing; run grape convert glosses to measure real embeddings");
             return datasets.prepare("latent-384", rows());
         }

@@ -1,5 +1,7 @@
 package io.grape.benchmarks.vectors;
 
+import io.grape.benchmarks.vectors.data.PythonEnvironment;
+import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.benchmarks.vectors.driver.DriverMain;
 import io.grape.platform.JavaCommand;
 import io.grape.testbed.process.Subprocess;
@@ -10,19 +12,25 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Locates or compiles the drivers that can run on this machine, and reports why any others are skipped. */
 final class Drivers {
     /** The engines that Grape can be compared with. */
-    static final List<String> BASELINES = List.of("lucene", "jvector", "hnswlib", "usearch");
+    static final List<String> BASELINES =
+            List.of("symphonyqg", "symphonyqg-8", "svs", "faiss", "scann", "lucene", "jvector", "hnswlib", "usearch");
 
     private static final Path SOURCES = Path.of("benchmarks", "src", "main", "native");
     private static final Path HNSWLIB_HEADER = Path.of("/usr/include/hnswlib/hnswlib.h");
     private static final int HEAP_GIB = 4;
 
+    /** SymphonyQG needs this many, and the product codes of Faiss an even number. */
+    private static final int MIN_LIBRARY_DIMENSION = 64;
+
     private final Path home;
     private final Path workDir;
     private final PrintWriter out;
+    private List<String> pythonDriver = List.of();
 
     Drivers(Path home, Path workDir, PrintWriter out) {
         this.home = home;
@@ -30,11 +38,17 @@ final class Drivers {
         this.out = out;
     }
 
-    /** Returns Grape with one and with two build threads, followed by the requested baselines that are available. */
-    List<IndexEngine> find(List<String> baselines) throws IOException {
+    /** Returns Grape with one and with two build threads and with a recall target, followed by the requested baselines that are available. */
+    List<IndexEngine> find(List<String> baselines, VectorSet set) throws IOException {
         List<IndexEngine> engines = new ArrayList<>();
         engines.add(new IndexEngine("grape", IndexEngine.GRAPE, 1, javaCommand(IndexEngine.GRAPE)));
         engines.add(new IndexEngine("grape, 2 build threads", IndexEngine.GRAPE, 2, javaCommand(IndexEngine.GRAPE)));
+        engines.add(new IndexEngine(
+                "grape, recall target",
+                IndexEngine.GRAPE,
+                1,
+                javaCommand("grape-target"),
+                IndexEngine.Calls.BY_TARGET));
         for (String baseline : baselines) {
             if (baseline.isBlank()) {
                 continue;
@@ -43,6 +57,7 @@ final class Drivers {
                 case "lucene", "jvector" -> javaCommand(baseline);
                 case "hnswlib" -> hnswlibCommand();
                 case "usearch" -> usearchCommand();
+                case "symphonyqg", "symphonyqg-8", "svs", "faiss", "scann" -> pythonCommand(baseline, "single", set);
                 default ->
                     throw new IllegalArgumentException("unknown engine " + baseline + "; expected one of " + BASELINES);
             };
@@ -50,6 +65,13 @@ final class Drivers {
                 engines.add(new IndexEngine(baseline, baseline, 1, driver));
                 if (baseline.equals("hnswlib")) {
                     engines.add(new IndexEngine("hnswlib, 2 build threads", baseline, 2, driver));
+                } else if (driver.contains("single")) {
+                    engines.add(new IndexEngine(
+                            baseline + ", batch",
+                            baseline,
+                            1,
+                            pythonCommand(baseline, "batch", set),
+                            IndexEngine.Calls.BATCH));
                 }
             }
         }
@@ -71,6 +93,21 @@ final class Drivers {
         command.addAll(List.of("-Xms1g", "-Xmx" + HEAP_GIB + "g", "-XX:+UseParallelGC", "-XX:ParallelGCThreads=1"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), DriverMain.class.getName(), name));
         return command;
+    }
+
+    private List<String> pythonCommand(String library, String calls, VectorSet set) {
+        if (set.dimension() < MIN_LIBRARY_DIMENSION || set.dimension() % 2 != 0) {
+            return skip(library, "it needs an even dimension of at least " + MIN_LIBRARY_DIMENSION);
+        }
+        try {
+            if (pythonDriver.isEmpty()) {
+                pythonDriver = PythonEnvironment.command(home, workDir, "library_driver");
+            }
+            return Stream.concat(pythonDriver.stream(), Stream.of(library, calls))
+                    .toList();
+        } catch (IOException e) {
+            return skip(library, e.toString());
+        }
     }
 
     private List<String> hnswlibCommand() throws IOException {

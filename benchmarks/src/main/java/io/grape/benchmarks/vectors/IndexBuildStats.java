@@ -4,10 +4,11 @@ import io.grape.benchmarks.vectors.data.VectorSet;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.Writer;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
+import java.util.stream.Stream;
+import org.agrona.IoUtil;
 
 /**
  * The cost of building an index. Stored next to the index so that searches can be measured in a later run.
@@ -25,15 +26,9 @@ record IndexBuildStats(double wallSeconds, double cpuSeconds, double bytes, doub
     }
 
     /** Deletes the files of an index. */
-    static void deleteIndex(IndexEngine engine, VectorSet set) throws IOException {
+    static void deleteIndex(IndexEngine engine, VectorSet set) {
         Path directory = engine.directory(set);
-        if (Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-                for (Path file : files) {
-                    Files.delete(file);
-                }
-            }
-        }
+        IoUtil.delete(directory.toFile(), false);
     }
 
     static IndexBuildStats read(IndexEngine engine, VectorSet set) throws IOException {
@@ -65,8 +60,8 @@ record IndexBuildStats(double wallSeconds, double cpuSeconds, double bytes, doub
 
     private static double bytes(Path directory) throws IOException {
         double sum = 0;
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-            for (Path file : files) {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String name = file.getFileName().toString();
                 boolean isHarnessFile = name.equals(FILE) || name.equals("results.bin") || name.equals("driver.log");
                 sum += isHarnessFile ? 0 : Files.size(file);

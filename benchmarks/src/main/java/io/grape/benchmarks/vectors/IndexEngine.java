@@ -14,9 +14,23 @@ import java.util.Locale;
  * @param buildThreads number of threads that build the index
  * @param driverCommand command that starts the driver process, without the driver's arguments
  */
-record IndexEngine(String label, String name, int buildThreads, List<String> driverCommand) {
+record IndexEngine(String label, String name, int buildThreads, List<String> driverCommand, Calls calls) {
     /** The name that distinguishes Grape from the baselines. */
     static final String GRAPE = "grape";
+
+    /** How a driver calls its library. Engines that differ only in that share an index. */
+    enum Calls {
+        /** One query at a time, with an {@code ef}. */
+        SINGLE,
+        /** All queries at once, so they have no latencies of their own. */
+        BATCH,
+        /** One query at a time, with a recall target in thousandths in place of the {@code ef}. */
+        BY_TARGET
+    }
+
+    IndexEngine(String label, String name, int buildThreads, List<String> driverCommand) {
+        this(label, name, buildThreads, driverCommand, Calls.SINGLE);
+    }
 
     boolean isGrape() {
         return name.equals(GRAPE);

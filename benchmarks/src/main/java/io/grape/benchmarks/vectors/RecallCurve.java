@@ -90,6 +90,22 @@ final class RecallCurve {
         }
     }
 
+    /** Returns whether an {@code ef} exists at an index, and no smaller one has reached a recall. */
+    boolean needs(int efIndex, double recall) {
+        return efIndex < samplesByEf.size()
+                && samplesByEf.subList(0, efIndex).stream().allMatch(samples -> samples.recall < recall);
+    }
+
+    /** Returns whether the {@code ef} at an index is the first that reached one of some recalls, or the one before that. */
+    boolean brackets(int efIndex, double[] recalls) {
+        return Arrays.stream(recalls)
+                .flatMap(recall -> IntStream.range(0, samplesByEf.size())
+                        .filter(i -> samplesByEf.get(i).recall >= recall)
+                        .limit(1)
+                        .asDoubleStream())
+                .anyMatch(first -> first == efIndex || first == efIndex + 1);
+    }
+
     /** Returns one point per measured {@code ef}. */
     List<Point> points() {
         return samplesByEf.stream()
@@ -113,6 +129,14 @@ final class RecallCurve {
             below = point;
         }
         return new Point(0, recall, Double.NaN, Double.NaN, Double.NaN, Double.NaN, Double.NaN);
+    }
+
+    /** Like {@link #atRecall}, but returns a point that was measured. */
+    Point firstReaching(double recall) {
+        return points().stream()
+                .filter(point -> point.recall() >= recall)
+                .findFirst()
+                .orElseGet(() -> atRecall(recall));
     }
 
     private static Point interpolate(Point a, Point b, double recall) {

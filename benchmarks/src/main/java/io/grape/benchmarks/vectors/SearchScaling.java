@@ -4,9 +4,9 @@ import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.benchmarks.vectors.driver.DriverMain;
+import io.grape.benchmarks.vectors.driver.GrapeIndex;
 import io.grape.vectors.GraphIndexer;
 import io.grape.vectors.PointStore;
-import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
@@ -38,9 +38,13 @@ public final class SearchScaling {
         Column column = Column.dense(0, set.dimension(), set.metric());
         List<double[]> rounds = new ArrayList<>();
         Kernels.startProbe().join();
-        try (PointStore store = PointStore.create(PointStoreConfig.of(directory, List.of(column), Long.MAX_VALUE / 2));
+        try (PointStore store = GrapeIndex.openStore(directory, column);
                 GraphIndexer indexer = store.newIndexer(0, GraphConfig.of(set.dimension()))) {
             indexer.buildWork(set.rows());
+            if (indexer.indexedRows() != set.rows()) {
+                throw new IOException(directory + " has " + indexer.indexedRows() + " indexed rows instead of "
+                        + set.rows() + "; run the phase BUILD");
+            }
             Runnable task = () -> {
                 UnsafeBuffer buffer = new UnsafeBuffer(queries);
                 SearchParameters parameters = new SearchParameters();

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 /** Prepares datasets, builds the index of each library and measures its searches. */
 @Command(
         name = "vectors",
-        description = "Compares Grape's index with Lucene, JVector, hnswlib and usearch at equal recall.",
+        description = "Compares Grape's index with the fastest libraries at equal recall.",
         footerHeading = "%nExamples:%n",
         footer = "  grape bench vectors --quick")
 public final class VectorsBenchmark extends BenchmarkCommand {
@@ -22,15 +22,20 @@ public final class VectorsBenchmark extends BenchmarkCommand {
     @Option(
             names = "--set",
             split = ",",
-            description = "Datasets: glove-100, glove-100-dot, minilm-384, mnist-784, or the generated two-sites,"
+            description = "Datasets: glove-100, glove-100-dot, minilm-384, mpnet-768, those two with -questions,"
+                    + " mnist-784, or the generated two-sites,"
                     + " latent-DIMENSION, near-duplicates, drift, unequal-scales or zero-placeholders.")
     private List<String> datasetNames = List.of("glove-100");
 
     @Option(names = "--rows", description = "Maximum number of rows per dataset.")
     private int maxRows = Integer.MAX_VALUE;
 
-    @Option(names = "--peers", split = ",", description = "Libraries to compare; unavailable ones are skipped.")
-    private List<String> peers = List.of("lucene", "jvector", "hnswlib", "usearch");
+    @Option(
+            names = "--peers",
+            split = ",",
+            description = "Libraries to compare, by default all: symphonyqg, symphonyqg-8, svs, faiss, scann, lucene,"
+                    + " jvector, hnswlib and usearch. Unavailable ones are skipped.")
+    private List<String> peers = Drivers.BASELINES;
 
     @Option(
             names = "--phase",
@@ -73,7 +78,7 @@ public final class VectorsBenchmark extends BenchmarkCommand {
     }
 
     private void compareIndexes(VectorSet set) throws IOException {
-        List<IndexEngine> engines = new Drivers(Datasets.CHECKOUT, datasets.workDirectory(), out()).find(peers);
+        List<IndexEngine> engines = new Drivers(Datasets.CHECKOUT, datasets.workDirectory(), out()).find(peers, set);
         VectorsComparison comparison = new VectorsComparison(set, engines, out(), common.isQuick());
         if (phase != Phase.SEARCH) {
             comparison.build(phase == Phase.BUILD);

@@ -17,13 +17,15 @@ import java.util.Map;
  * Builds indexes and measures their search performance.
  *
  * <p>Engines are interleaved: each runs all queries at one {@code ef} before any moves on to the next, so background
- * noise affects them equally. After an initial warm-up, every measured pass is also preceded by an unmeasured one.
+ * noise affects them equally. The first round measures the whole curve, and the others only the values next to a target recall.
+ * After an initial warm-up, every short measured pass is also preceded by an unmeasured one.
  * Otherwise, the first few queries would run on CPU caches filled by another engine and dominate the p99 latency.
  */
 public final class VectorsComparison {
     private static final int[] EF_VALUES = {
-        10, 12, 14, 17, 20, 24, 28, 34, 40, 56, 80, 112, 160, 224, 320, 448, 640, 900, 1280, 1800
+        10, 12, 14, 17, 20, 24, 28, 34, 40, 56, 80, 112, 160, 224, 320, 448, 640, 900, 1280, 1800, 2560, 3600
     };
+    private static final int[] TARGETS_IN_THOUSANDTHS = {900, 950, 990, 999};
     private static final int[] QUICK_EF_VALUES = {10, 20, 40, 80, 160, 320, 640};
     private static final int ROUNDS = 5;
     /** Warm-up time per engine. Also applies to native engines, for fairness. */
@@ -31,7 +33,10 @@ public final class VectorsComparison {
 
     private static final long QUICK_WARM_UP_NS = 500_000_000L;
     /** The sweep stops at the first {@code ef} that reaches this recall. */
-    private static final double MAX_RECALL = 0.995;
+    private static final double MAX_RECALL = 0.999;
+
+    /** A longer pass warms the caches itself. */
+    private static final long MAX_REPEATED_PASS_NS = 200_000_000L;
 
     private final VectorSet set;
     private final List<IndexEngine> engines;
@@ -48,7 +53,7 @@ public final class VectorsComparison {
     /** Builds the indexes sequentially, keeping existing ones unless a rebuild is requested. */
     void build(boolean rebuild) throws IOException {
         for (IndexEngine engine : engines) {
-            if (rebuild || !IndexBuildStats.exists(engine, set)) {
+            if (engine.calls() == IndexEngine.Calls.SINGLE && (rebuild || !IndexBuildStats.exists(engine, set))) {
                 IndexBuildStats.deleteIndex(engine, set);
                 double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
                 DriverProcess.Timing timing = DriverProcess.build(engine, set);
@@ -64,7 +69,6 @@ public final class VectorsComparison {
     /** Measures searches on every index that has been built. */
     VectorsResult search() throws IOException {
         int[] groundTruth = readGroundTruth();
-        int[] efValues = quick ? QUICK_EF_VALUES : EF_VALUES;
         int rounds = quick ? 2 : ROUNDS;
         List<DriverProcess> drivers = new ArrayList<>();
         Map<IndexEngine, RecallCurve> curves = new LinkedHashMap<>();
@@ -73,18 +77,19 @@ public final class VectorsComparison {
             for (IndexEngine engine : engines) {
                 if (IndexBuildStats.exists(engine, set)) {
                     drivers.add(DriverProcess.serve(engine, set));
-                    curves.put(engine, new RecallCurve(engine.label(), efValues));
+                    curves.put(engine, new RecallCurve(engine.label(), efValues(engine)));
+                    warmUp(drivers.getLast());
                 }
             }
-            int[] lastEfIndex = warmUp(drivers, efValues, groundTruth);
             for (int round = 0; round < rounds; round++) {
-                for (int efIndex = 0; efIndex < efValues.length; efIndex++) {
-                    for (int i = 0; i < drivers.size(); i++) {
-                        if (efIndex <= lastEfIndex[i]) {
-                            DriverProcess driver = drivers.get(i);
-                            driver.search(efValues[efIndex]);
-                            DriverProcess.Pass pass = driver.search(efValues[efIndex]);
-                            curve(curves, driver).add(efIndex, pass, recall(pass.resultIds(), groundTruth));
+                for (int efIndex = 0; efIndex < EF_VALUES.length; efIndex++) {
+                    for (DriverProcess driver : drivers) {
+                        RecallCurve curve = curve(curves, driver);
+                        if (round == 0
+                                ? curve.needs(efIndex, MAX_RECALL)
+                                : curve.brackets(efIndex, VectorsResult.TARGET_RECALLS)) {
+                            DriverProcess.Pass pass = measure(driver, efValues(driver.engine())[efIndex]);
+                            curve.add(efIndex, pass, recall(pass.resultIds(), groundTruth));
                         }
                     }
                 }
@@ -99,7 +104,9 @@ public final class VectorsComparison {
         }
         Map<IndexEngine, IndexBuildStats> buildStats = new LinkedHashMap<>();
         for (IndexEngine engine : curves.keySet()) {
-            buildStats.put(engine, IndexBuildStats.read(engine, set));
+            if (engine.calls() != IndexEngine.Calls.BATCH) {
+                buildStats.put(engine, IndexBuildStats.read(engine, set));
+            }
         }
         return new VectorsResult(set, curves, buildStats, resident);
     }
@@ -112,29 +119,25 @@ public final class VectorsComparison {
         return curve;
     }
 
-    /**
-     * Sweeps each engine up to the first {@code ef} that reaches {@link #MAX_RECALL}, repeating until the warm-up time
-     * has elapsed. Returns the index of that {@code ef} for each engine.
-     */
-    private int[] warmUp(List<DriverProcess> drivers, int[] efValues, int[] groundTruth) throws IOException {
-        long warmUpNs = quick ? QUICK_WARM_UP_NS : WARM_UP_NS;
-        int[] lastEfIndex = new int[drivers.size()];
-        for (int i = 0; i < lastEfIndex.length; i++) {
-            long start = System.nanoTime();
-            lastEfIndex[i] = efValues.length - 1;
-            for (int efIndex = 0; efIndex <= lastEfIndex[i]; efIndex++) {
-                DriverProcess.Pass pass = drivers.get(i).search(efValues[efIndex]);
-                if (recall(pass.resultIds(), groundTruth) >= MAX_RECALL) {
-                    lastEfIndex[i] = efIndex;
-                }
-            }
-            for (int efIndex = 0;
-                    System.nanoTime() - start < warmUpNs;
-                    efIndex = efIndex == lastEfIndex[i] ? 0 : efIndex + 1) {
-                drivers.get(i).search(efValues[efIndex]);
-            }
+    private int[] efValues(IndexEngine engine) {
+        if (engine.calls() == IndexEngine.Calls.BY_TARGET) {
+            return TARGETS_IN_THOUSANDTHS;
         }
-        return lastEfIndex;
+        return quick ? QUICK_EF_VALUES : EF_VALUES;
+    }
+
+    /** Cycles through an engine's settings until the warm-up time has elapsed. */
+    private void warmUp(DriverProcess driver) throws IOException {
+        int[] efValues = efValues(driver.engine());
+        long endNs = System.nanoTime() + (quick ? QUICK_WARM_UP_NS : WARM_UP_NS);
+        for (int i = 0; System.nanoTime() - endNs < 0; i++) {
+            driver.search(efValues[i % Math.ceilDiv(2 * efValues.length, 3)]);
+        }
+    }
+
+    private static DriverProcess.Pass measure(DriverProcess driver, int ef) throws IOException {
+        DriverProcess.Pass first = driver.search(ef);
+        return first.timing().wallNs() > MAX_REPEATED_PASS_NS ? first : driver.search(ef);
     }
 
     private int[] readGroundTruth() throws IOException {

@@ -20,7 +20,7 @@ public record VectorsResult(
         Map<IndexEngine, IndexBuildStats> buildStats,
         Map<IndexEngine, Double> residentBytes) {
     /** Recall levels at which engines are compared. */
-    static final double[] TARGET_RECALLS = {0.90, 0.95, 0.99};
+    static final double[] TARGET_RECALLS = {0.95, 0.99, 0.999};
 
     private static final double MB = 1e6;
     private static final double MIN_PLOTTED_RECALL = 0.8;
@@ -42,7 +42,7 @@ public record VectorsResult(
                         "vectors",
                         set.rows() + " with " + set.dimension() + " dimensions, "
                                 + set.metric().name().toLowerCase(Locale.ROOT))
-                .metadata("queries", set.queries() + " held out, run sequentially on one thread, k 10");
+                .metadata("queries", set.queries() + " that are not stored, run on one thread, k 10");
     }
 
     private Report atEqualRecall() throws IOException {
@@ -62,14 +62,18 @@ public record VectorsResult(
             double[] values = new double[columns.size()];
             int column = 0;
             for (double recall : TARGET_RECALLS) {
-                RecallCurve.Point point = curve.atRecall(recall);
-                values[column++] = point.ef() == 0 ? Double.NaN : point.ef();
+                // A target between two others may get another strategy than either.
+                RecallCurve.Point point = engine.calls() == IndexEngine.Calls.BY_TARGET
+                        ? curve.firstReaching(recall)
+                        : curve.atRecall(recall);
+                values[column++] =
+                        point.ef() == 0 || engine.calls() == IndexEngine.Calls.BY_TARGET ? Double.NaN : point.ef();
                 values[column++] = point.perSecond();
                 values[column++] = point.perCpuSecond();
                 values[column++] = point.perCpuSecond() / bestBaseline(recall);
-                values[column++] = point.p50Us();
-                values[column++] = point.p99Us();
-                values[column++] = point.steadyP99Us();
+                for (double latency : new double[] {point.p50Us(), point.p99Us(), point.steadyP99Us()}) {
+                    values[column++] = engine.calls() == IndexEngine.Calls.BATCH ? Double.NaN : latency;
+                }
             }
             report.addRow(engine.label(), values);
         });
@@ -85,6 +89,9 @@ public record VectorsResult(
                         Axis.linear("recall@10"),
                         Axis.logarithmic("p99, microseconds")),
                 RecallCurve.Point::p99Us);
+        report.metadata("batch", "all queries in one call from Python; the other rows make one call per query");
+        report.metadata(
+                "recall target", "not interpolated; in the sweep of ef values, the target is given in thousandths");
         return report.metadata("vs. best baseline", "queries per CPU second relative to the fastest other engine")
                 .metadata("steady p99", "p99 of the per-query median latencies, which filters out system noise");
     }

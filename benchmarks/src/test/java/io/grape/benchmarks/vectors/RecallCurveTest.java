@@ -3,6 +3,7 @@ package io.grape.benchmarks.vectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +38,19 @@ class RecallCurveTest {
     }
 
     /** Adds a round of two queries. */
+    @Test
+    void onlyTheValuesAroundATargetAreMeasuredAgain() {
+        DriverProcess.Pass pass = new DriverProcess.Pass(new DriverProcess.Timing(1, 1), new int[0], new long[] {1});
+        curve.add(0, pass, 0.9);
+        assertThat(curve.needs(1, 0.95)).isTrue();
+        curve.add(1, pass, 0.96);
+
+        assertThat(curve.needs(2, 0.95)).isFalse();
+        assertThat(IntStream.range(0, 4).filter(i -> curve.brackets(i, new double[] {0.95, 0.99})))
+                .containsExactly(0, 1);
+        assertThat(curve.firstReaching(0.95).recall()).isEqualTo(0.96);
+    }
+
     private void addRound(int efIndex, double recall, long queryNs) {
         DriverProcess.Timing timing = new DriverProcess.Timing(2 * queryNs, 2 * 2 * queryNs);
         curve.add(efIndex, new DriverProcess.Pass(timing, new int[0], new long[] {queryNs, queryNs}), recall);

@@ -20,6 +20,9 @@ public record VectorSet(String name, int dimension, Metric metric, int rows, int
     /** Number of ground-truth neighbours stored per query. */
     public static final int GROUND_TRUTH_K = 10;
 
+    /** Ends the name of a dataset that shares the directory and the indexes of another, but has questions as queries. */
+    static final String QUESTIONS = "-questions";
+
     /**
      * Returns true for cosine distance and false for Euclidean distance.
      *
@@ -41,12 +44,16 @@ public record VectorSet(String name, int dimension, Metric metric, int rows, int
 
     /** Returns the file of query vectors. */
     public Path queryFile() {
-        return directory.resolve("queries.f32");
+        return directory.resolve("queries" + querySuffix() + ".f32");
     }
 
     /** Returns the ground-truth file, which holds {@link #GROUND_TRUTH_K} row numbers per query, nearest first. */
     public Path groundTruthFile() {
-        return directory.resolve("truth.i32");
+        return directory.resolve("truth" + querySuffix() + ".i32");
+    }
+
+    private String querySuffix() {
+        return name.endsWith(QUESTIONS) ? QUESTIONS : "";
     }
 
     /** Returns the size of the base vectors as float32, in bytes. */

@@ -18,25 +18,30 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Prepares benchmark datasets and caches them in the work directory. */
 public final class VectorSets {
     /** The real datasets supported by {@link #prepare}. */
-    public static final List<String> NAMES = List.of("glove-100", "glove-100-dot", "minilm-384", "mnist-784");
+    public static final List<String> NAMES = List.of(
+            "glove-100",
+            "glove-100-dot",
+            "minilm-384",
+            "minilm-384-questions",
+            "mpnet-768",
+            "mpnet-768-questions",
+            "mnist-784");
 
-    /** File of gloss embeddings, relative to the work directory. */
-    public static final String GLOSSES_FILE = "glosses.f32";
+    static final int QUERIES = 1_000;
 
     private static final int RANDOM_CENTROIDS = 1_000;
     private static final int LATENT_ROWS = 1_000_000;
-    private static final int QUERIES = 1_000;
 
     /** No graph is built for fewer rows than this. */
     private static final int MIN_ROWS = GraphConfig.of(1).trainingRows();
 
     private static final int GLOVE_HELD_OUT = 10_000;
     private static final int GLOVE_DIMENSION = 100;
-    private static final int GLOSS_DIMENSION = 384;
     private static final int IMAGE_DIMENSION = 784;
     private static final int TEXT_WORDS = 30;
     private static final int VOCABULARY = 50_000;
@@ -67,8 +72,8 @@ public final class VectorSets {
         return switch (name) {
             case "glove-100", "glove-100-dot" ->
                 glove(name, require(dataDir.resolve("glove.gvec"), "bin/fetch-data"), workDir, maxRows);
-            case "minilm-384" ->
-                glosses(name, require(workDir.resolve(GLOSSES_FILE), "grape convert glosses"), workDir, maxRows);
+            case "minilm-384", "minilm-384-questions" -> glosses(name, GlossModel.MINILM, workDir, maxRows);
+            case "mpnet-768", "mpnet-768-questions" -> glosses(name, GlossModel.MPNET, workDir, maxRows);
             case "mnist-784" ->
                 images(
                         name,
@@ -95,7 +100,7 @@ public final class VectorSets {
 
     /** Returns a text for each row: the gloss that was embedded, or for other datasets words that follow Zipf's law. */
     public static List<String> texts(VectorSet set, Path workDir) throws IOException {
-        if (set.name().equals("minilm-384")) {
+        if (Stream.of(GlossModel.values()).anyMatch(model -> set.name().startsWith(model.setName()))) {
             return GlossEmbedding.glosses(workDir).subList(QUERIES, QUERIES + set.rows());
         }
         return IntStream.range(0, set.rows())
@@ -168,13 +173,17 @@ public final class VectorSets {
         }
     }
 
-    private static VectorSet glosses(String name, Path file, Path workDir, int maxRows) throws IOException {
-        FloatRows glosses = FloatRows.map(file, GLOSS_DIMENSION);
+    private static VectorSet glosses(String name, GlossModel model, Path workDir, int maxRows) throws IOException {
+        FloatRows glosses = FloatRows.map(require(model.glossFile(workDir), model.command()), model.dimension());
         int rows = Math.min(maxRows, glosses.count() - QUERIES);
+        VectorSet set = describe(model.setName(), model.dimension(), Metric.COSINE, rows, workDir);
+        FloatRows queries = name.endsWith(VectorSet.QUESTIONS)
+                ? FloatRows.map(require(model.questionFile(workDir), model.command()), model.dimension())
+                : glosses;
         return write(
-                describe(name, GLOSS_DIMENSION, Metric.COSINE, rows, workDir),
+                new VectorSet(name, set.dimension(), set.metric(), rows, set.queries(), set.directory()),
                 (row, target) -> glosses.read(QUERIES + row, target),
-                glosses::read);
+                queries::read);
     }
 
     private static VectorSet images(String name, Path train, Path test, Path workDir, int maxRows) throws IOException {

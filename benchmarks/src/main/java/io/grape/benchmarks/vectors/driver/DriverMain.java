@@ -38,7 +38,8 @@ public final class DriverMain {
 
     private static Index newIndex(String name, Job job) throws IOException {
         return switch (name) {
-            case "grape" -> new GrapeIndex(job);
+            case "grape" -> new GrapeIndex(job, false);
+            case "grape-target" -> new GrapeIndex(job, true);
             case "lucene" -> new LuceneIndex(job);
             case "jvector" -> new JVectorIndex(job);
             default -> throw new IllegalArgumentException("unknown engine " + name);
@@ -60,7 +61,9 @@ public final class DriverMain {
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             List<String> fields = List.of(line.split(" "));
-            respond(runQueries(index, job, queries, Integer.parseInt(fields.get(1))));
+            int ef = Integer.parseInt(fields.get(1));
+            index.prepare(queries, ef);
+            respond(runQueries(index, job, queries, ef));
         }
     }
 

@@ -1,10 +1,13 @@
 package io.grape.benchmarks.vectors.driver;
 
+import static java.util.Objects.requireNonNull;
+
 import io.grape.benchmarks.vectors.data.FloatRows;
 import io.grape.platform.file.DurableFile;
 import io.grape.vectors.GraphIndexer;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.RecallAuditor;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
@@ -16,22 +19,28 @@ import io.grape.vectors.segment.DiskReads;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Grape's point store and graph index, accessed through the same public API that a node uses. */
-final class GrapeIndex implements Index {
+public final class GrapeIndex implements Index {
     private static final int BATCH = 1_000;
     private static final long BUDGET_BYTES = 32L << 30;
     private static final String MANIFEST = "manifest";
+    private static final double THOUSAND = 1_000;
+    private static final int AUDITS_PER_TARGET = 10;
 
     private final Job job;
+    private final boolean hasTarget;
     private final Column column;
     private final UnsafeBuffer vector;
     private final PointStore store;
@@ -39,14 +48,36 @@ final class GrapeIndex implements Index {
     private @Nullable GraphIndexer indexer;
     private @Nullable StoreView view;
 
-    GrapeIndex(Job job) {
+    /** With {@code hasTarget}, a recall target in thousandths takes the place of each {@code ef}. */
+    GrapeIndex(Job job, boolean hasTarget) {
         this.job = job;
+        this.hasTarget = hasTarget;
         this.column = Column.dense(0, job.dimension(), job.metric());
         this.vector = new UnsafeBuffer(new byte[column.vectorBytes()]);
         Kernels.startProbe().join();
-        PointStoreConfig config = PointStoreConfig.of(job.directory(), List.of(column), BUDGET_BYTES);
-        Path manifest = job.directory().resolve(MANIFEST);
-        this.store = Files.exists(manifest)
+        this.store = openStore(hasTarget ? copyOf(job.directory()) : job.directory(), column);
+    }
+
+    /** A store is locked while it is open, and the driver with an {@code ef} has the original. */
+    private static Path copyOf(Path directory) {
+        try (Stream<Path> files = Files.list(directory)) {
+            Path copy = directory.resolveSibling("grape-copy");
+            IoUtil.delete(copy.toFile(), false);
+            Files.createDirectory(copy);
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+            return copy;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Opens the store in a directory, or creates it. */
+    public static PointStore openStore(Path directory, Column column) {
+        PointStoreConfig config = PointStoreConfig.of(directory, List.of(column), BUDGET_BYTES);
+        Path manifest = directory.resolve(MANIFEST);
+        return Files.exists(manifest)
                 ? PointStore.open(
                         config, StoreManifest.decode(DiskReads.readAllBytes(manifest), manifest), Runnable::run)
                 : PointStore.create(config);
@@ -122,6 +153,23 @@ final class GrapeIndex implements Index {
         view = store.newView();
     }
 
+    /** Audits each query twice at the first target, and then just enough of them for the calibration to follow a new one. */
+    @Override
+    public void prepare(float[][] queries, int ef) {
+        if (!hasTarget || parameters.recallTarget() == ef / THOUSAND) {
+            return;
+        }
+        int audits = parameters.recallTarget() == SearchParameters.NO_TARGET ? 2 * queries.length : AUDITS_PER_TARGET;
+        try (RecallAuditor auditor = new RecallAuditor(store, column)) {
+            for (int i = 0; i < audits; i++) {
+                search(queries[i % queries.length], ef, new int[DriverMain.K]);
+                auditor.hasSample(false);
+                drain(requireNonNull(indexer));
+                auditor.auditNext(false);
+            }
+        }
+    }
+
     private void encodeVector(float[] row) {
         for (int i = 0; i < row.length; i++) {
             vector.putFloat(i << 2, row[i], ByteOrder.LITTLE_ENDIAN);
@@ -136,7 +184,13 @@ final class GrapeIndex implements Index {
         }
         encodeVector(query);
         try {
-            Hits hits = current.begin().search(column, vector, 0, DriverMain.K, parameters.ef(ef));
+            Hits hits = current.begin()
+                    .search(
+                            column,
+                            vector,
+                            0,
+                            DriverMain.K,
+                            hasTarget ? parameters.recallTarget(ef / THOUSAND) : parameters.ef(ef));
             for (int i = 0; i < hits.count(); i++) {
                 resultIds[i] = (int) current.idLow(hits.row(i));
             }

@@ -10,6 +10,9 @@ interface Index extends AutoCloseable {
     /** Opens a previously built index. */
     void open() throws IOException;
 
+    /** Does what an engine would have done in the background before it gets some queries. It is not measured. */
+    default void prepare(float[][] queries, int ef) {}
+
     /**
      * Searches for the nearest neighbours of a query.
      *

@@ -1,7 +1,7 @@
 /**
  * Drivers that run one index engine per process, which isolates JIT profiles, heaps and caches.
  *
- * <p>All drivers, including those in C++ and JavaScript, take the same arguments: {@code build|serve}, base file,
+ * <p>All drivers, including those in C++, JavaScript and Python, take the same arguments: {@code build|serve}, base file,
  * query file, row count, query count, dimension, {@code cosine|dot|euclidean}, index directory and thread count.
  *
  * <p>In build mode, the driver builds the index and prints {@code @built wallNs cpuNs}.
