@@ -36,6 +36,9 @@ final class TokenSearch implements Hits {
     /** Signs rank rows worse than a graph's codes do, so this many more are needed for the same recall. */
     private static final int CANDIDATES_PER_EF = 3;
 
+    /** Later results lie closer together, so the default {@code ef} is that of this many times the results. */
+    private static final int RANKS_PER_RESULT = 5;
+
     /** On ColBERTv2 and MiniLM tokens, the centroids need dozens of times as many rows as the signs to keep the same results. */
     private static final int SHORTLIST_PER_CANDIDATE = 64;
 
@@ -78,7 +81,8 @@ final class TokenSearch implements Hits {
         RoaringBitmap rows = filter == null ? RoaringBitmap.bitmapOfRange(0, view.rowCount()) : filter.rows();
         long matches = Math.min(view.size(), rows.getLongCardinality());
         RecallAudit audit = store.recallAudit(column.id());
-        int defaultEf = SearchPlanner.defaultEf(k, matches, parameters.share());
+        int defaultEf = SearchPlanner.defaultEf(
+                Math.min(SearchPlanner.MAX_EF, RANKS_PER_RESULT * k), matches, parameters.share());
         int plannedEf = parameters.ef(k, defaultEf, audit.effort(k, parameters));
         TokenIndex.Coverage coverage = index.coverage();
         long tokensPerRow = Math.max(ASSUMED_TOKENS, coverage.tokens() / Math.max(1, coverage.rows()));

@@ -154,7 +154,6 @@ class ColdJvmTest {
             int[] ints = new int[MAX_COUNT + 1];
             float[] floats = new float[1 << 12];
             float[][] maxima = {new float[16], new float[48]};
-            short[] shorts = new short[2 * FastScan.BLOCK_ROWS];
             long before = THREADS.getCurrentThreadAllocatedBytes();
             for (int bytes = 64; bytes <= 8192; bytes += 64) {
                 for (int count = 0; count <= MAX_COUNT; count++) {
@@ -169,7 +168,9 @@ class ColdJvmTest {
                     Kernels.maxSim(count % 3, zeros, zeros, bytes / 64 + count, 1 + count % 4, maxima[count % 2]);
                     int size = 1 << count % 13;
                     Kernels.hadamard(floats, floats.length - size, size);
-                    Kernels.fastScan(zeros, zeros, FastScan.groupCount(bytes), count % 3, shorts);
+                    Kernels.fastScan(zeros, zeros, FastScan.codeBytes(bytes), count, -1, count - 2);
+                    Kernels.maxSigns(zeros, zeros, 16 * (1 + bytes / 512), 1 + count, 1, floats);
+                    Kernels.maxCentroids(zeros, zeros, 1 + count * bytes / 64);
                 }
             }
             long allocatedBytes = THREADS.getCurrentThreadAllocatedBytes() - before;

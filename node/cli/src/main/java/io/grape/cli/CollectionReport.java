@@ -75,10 +75,11 @@ final class CollectionReport {
         if (schema.defaultEf() != 0) {
             lines.add("  default ef  " + schema.defaultEf());
         }
-        if (schema.options().has(RecallTarget.OPTION)) {
-            lines.add("  recall      target " + RecallTarget.of(schema));
+        if (schema.options().has(RecallTarget.OPTION) || !collection.recall().isEmpty()) {
+            lines.add("  recall      target " + RecallTarget.of(schema)
+                    + (schema.defaultEf() == 0 ? "" : ", but dense vectors use the default ef"));
         }
-        collection.recall().forEach(measured -> lines.add("  recall      " + format(measured, schema)));
+        collection.recall().forEach(measured -> lines.add("  recall      " + format(measured)));
         if (!schema.metadata().isEmpty()) {
             lines.add("  metadata    " + schema.metadata());
         }
@@ -92,16 +93,16 @@ final class CollectionReport {
         return lines;
     }
 
-    private static String format(MeasuredRecall measured, CollectionSchema schema) {
+    private static String format(MeasuredRecall measured) {
         return String.format(
                 Locale.ROOT,
-                "%.3f +/- %.3f in %s searches%s, ef %d%s",
+                "%.3f +/- %.3f in %s searches%s, %,d audited%s",
                 measured.recall(),
                 measured.margin(),
                 measured.searches().replace('_', ' '),
                 measured.vector().isEmpty() ? "" : " of " + measured.vector(),
-                measured.ef(),
-                measured.capped() ? "; the target of " + RecallTarget.of(schema) + " costs too much" : "");
+                measured.audits(),
+                measured.capped() ? "; the target costs too much" : "");
     }
 
     private static String type(PayloadIndex declared) {

@@ -17,7 +17,8 @@ class CollectionReportTest {
     void descriptionShowsMeasuredRecallAndThatItsTargetIsMissed() {
         assertThat(describe())
                 .contains(
-                        "  recall      0.961 +/- 0.004 in filtered searches, ef 2048; the target of 0.99 costs too much");
+                        "  recall      target 0.99",
+                        "0.961 +/- 0.004 in filtered searches, 300 audited; the target costs too much");
         assertThat(describe("--json")).contains("\"recall\":{\"target\":0.99,\"measured\":[{", "\"capped\":true");
     }
 

@@ -36,6 +36,7 @@ final class ColumnIndex {
     private volatile boolean isPaused;
     private volatile boolean checkpointRequested;
     private boolean backlogWarningLogged;
+    private long owedAuditNs;
 
     /** Number of key records among the first {@link #examinedRows} rows. Only the builder thread writes either. */
     private volatile int keyRecords;
@@ -262,8 +263,10 @@ final class ColumnIndex {
             return 0;
         }
         long startNs = budget.nowNs();
-        auditor.auditNext(isUrgent);
-        budget.charge(startNs);
+        if (owedAuditNs == 0) {
+            auditor.auditNext(isUrgent);
+        }
+        owedAuditNs = budget.charge(budget.nowNs() - startNs, owedAuditNs);
         return 1;
     }
 

@@ -24,6 +24,7 @@ public final class AuditBudget {
     /** The kernel counts CPU time in ticks of 10 ms. */
     private static final long MIN_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private static final long MAX_INSTALLMENT_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long MAX_SAVED_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final NanoClock clock;
@@ -51,7 +52,7 @@ public final class AuditBudget {
                 Runtime.getRuntime().availableProcessors());
     }
 
-    /** Returns whether an audit may start. If so, {@link #charge} must follow with {@link #nowNs} of its start. */
+    /** Returns whether an audit may start. If so, {@link #charge} must follow. */
     public boolean allows(boolean isUrgent) {
         long elapsedNs = clock.nanoTime() - intervalStartNs;
         if (elapsedNs >= MIN_INTERVAL_NS) {
@@ -73,14 +74,22 @@ public final class AuditBudget {
         return clock.nanoTime();
     }
 
-    /** Charges for an audit that has just ended. */
-    public void charge(long startNs) {
-        long spentNs = clock.nanoTime() - startNs;
-        auditedNs += spentNs;
+    /**
+     * Charges for an audit that has just ended, or for the rest of an earlier one. A long audit is paid in parts, each on a turn of
+     * its column, so that it does not hold up the audits of others.
+     *
+     * @param elapsedNs the time that was just spent
+     * @param owedNs what the column has yet to pay for earlier audits
+     * @return what it owes now
+     */
+    public long charge(long elapsedNs, long owedNs) {
+        long spentNs = Math.min(MAX_INSTALLMENT_NS, owedNs + elapsedNs);
+        auditedNs += elapsedNs;
         if (steadyNs > 0) {
             steadyNs -= spentNs;
         } else {
             idleNs -= spentNs;
         }
+        return owedNs + elapsedNs - spentNs;
     }
 }

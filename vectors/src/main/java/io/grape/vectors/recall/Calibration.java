@@ -50,13 +50,21 @@ public final class Calibration {
     private final Misses block = new Misses();
     private double excessMiss;
     private int auditsAtLevel;
-    private int level = DEFAULT_LEVEL;
+    private int level;
     private int defaultEf;
     private int minEf;
     private long audits;
-    private volatile double effort = 1;
+    private volatile double effort;
     private volatile double target;
     private volatile boolean isSettled;
+
+    /** A large limit starts with twice the default {@code ef}, because that is then only twice the limit. */
+    Calibration(SearchKind kind) {
+        level = kind == SearchKind.LARGE || kind == SearchKind.FILTERED_LARGE
+                ? DEFAULT_LEVEL + LEVELS_PER_DOUBLING
+                : DEFAULT_LEVEL;
+        effort = effortAt(level);
+    }
 
     /** Returns the multiple of the default {@code ef} at a level. */
     public static double effortAt(int level) {

@@ -22,9 +22,9 @@ public final class RecallAudit {
     private final QuerySamples[] samples = new QuerySamples[KINDS.length];
     private int nextKind;
 
-    /** Starts with the default effort. */
+    /** Starts without audits. */
     public RecallAudit(int columnId) {
-        this(columnId, Arrays.stream(KINDS).map(_ -> new Calibration()).toArray(Calibration[]::new));
+        this(columnId, Arrays.stream(KINDS).map(Calibration::new).toArray(Calibration[]::new));
     }
 
     private RecallAudit(int columnId, Calibration[] calibrations) {

@@ -24,16 +24,15 @@ class AuditBudgetTest {
     void auditsTakeTheirShare(int processors, double load, boolean isUrgent, int auditMs, double least, double most) {
         AuditBudget budget = new AuditBudget(() -> nowNs, () -> cpuNs, processors);
         long auditedNs = 0;
+        long owedNs = 0;
         while (nowNs < 600_000 * MS) {
-            boolean audits = budget.allows(isUrgent);
-            long startNs = budget.nowNs();
-            long stepNs = (audits ? auditMs : 50) * MS;
+            boolean isAllowed = budget.allows(isUrgent);
+            long elapsedNs = isAllowed && owedNs == 0 ? auditMs * MS : 0;
+            long stepNs = isAllowed ? elapsedNs : 50 * MS;
             nowNs += stepNs;
-            cpuNs += (long) (load * stepNs) + (audits ? stepNs : 0);
-            if (audits) {
-                budget.charge(startNs);
-                auditedNs += stepNs;
-            }
+            cpuNs += (long) (load * stepNs) + elapsedNs;
+            auditedNs += elapsedNs;
+            owedNs = isAllowed ? budget.charge(elapsedNs, owedNs) : owedNs;
         }
         assertThat((double) auditedNs / nowNs).isBetween(least, most);
     }

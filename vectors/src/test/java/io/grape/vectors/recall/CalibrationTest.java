@@ -14,7 +14,7 @@ class CalibrationTest {
     private static final double EASY = 0.002;
     private static final double HARD = 0.04;
 
-    private final Calibration calibration = new Calibration();
+    private final Calibration calibration = new Calibration(SearchKind.PLAIN);
     private Random random = new Random(1);
 
     @ParameterizedTest

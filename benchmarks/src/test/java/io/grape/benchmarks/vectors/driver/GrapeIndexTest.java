@@ -18,7 +18,7 @@ class GrapeIndexTest {
                 .toString();
         Job job = Job.parse(List.of("build", rows, rows, "100", "100", "8", "euclidean", directory.toString(), "1"));
 
-        try (GrapeIndex index = new GrapeIndex(job)) {
+        try (GrapeIndex index = new GrapeIndex(job, false)) {
             assertThatIOException()
                     .isThrownBy(() -> index.build(1))
                     .withMessageContaining("100 of 100 rows are not indexed");

@@ -3,6 +3,7 @@ package io.grape.gateway.core;
 import io.grape.model.ModelException;
 import io.grape.model.json.Input;
 import io.grape.model.json.Trees;
+import io.grape.model.schema.RecallTarget;
 import io.grape.model.schema.RecordedModel;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -30,6 +31,9 @@ public final class TuningOptions {
     }
 
     private static void checkMember(String name, Input in) {
+        if (name.equals("hnsw_config")) {
+            in.refuse(RecallTarget.OPTION, "set it beside hnsw_config, for the whole collection");
+        }
         switch (name) {
             case "vectors", "sparse_vectors" -> {
                 if (in.node().path("size").isValueNode()

@@ -77,6 +77,15 @@ class RecallTargetTest {
         }
     }
 
+    @Test
+    void rejectsATargetAmongTheOptionsThatHaveNoEffect() {
+        HttpResponse<String> response =
+                cluster.send("PUT", "/collections/misplaced", "{\"hnsw_config\": {\"recall_target\": 0.8}}");
+
+        assertThat(response.statusCode()).isBetween(400, 422);
+        assertThat(response.body()).contains("beside hnsw_config");
+    }
+
     private JsonNode info() {
         return call("GET", "/collections/audited", "");
     }

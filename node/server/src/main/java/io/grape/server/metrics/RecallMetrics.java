@@ -31,7 +31,7 @@ record RecallMetrics(MetricRegistrar registrar, Supplier<List<GroupView>> groups
                 (_, measured) -> measured.recall());
         gauge(
                 "grape_search_recall_margin",
-                "Twice the standard error of that recall.",
+                "Uncertainty of that recall: about twice its standard error.",
                 (_, measured) -> measured.margin());
         gauge("grape_search_recall_target", "The collection's recall target.", (audited, _) -> audited.target());
         gauge(
