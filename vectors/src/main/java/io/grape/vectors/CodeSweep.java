@@ -83,11 +83,10 @@ final class CodeSweep {
             if (matches != null) {
                 rows &= matches[(int) (first / Long.SIZE)] >>> first;
             }
-            int listed = Long.bitCount(rows);
             if (rows != 0 && first >= blocksFrom && first < blocksEnd) {
                 rows &= ~searcher.ruleOutBySigns((int) first);
+                scanner.countSwept(blockBytes);
             }
-            scanner.countSwept(listed - Long.bitCount(rows), blockBytes);
             for (; rows != 0; rows &= rows - 1) {
                 batch[count++] = (int) first + Long.numberOfTrailingZeros(rows);
             }

@@ -176,10 +176,10 @@ final class RowScanner {
         meter.charge((long) count * dimension + (long) retained * rows.strideBytes());
     }
 
-    /** Charges for a block of signs, which has ruled out some rows. */
+    /** Charges for a block of signs. It is about as large as a vector, and so counts as one row. */
     @HotPath
-    void countSwept(int ruledOut, int blockBytes) {
-        estimatedRows += ruledOut;
+    void countSwept(int blockBytes) {
+        estimatedRows++;
         meter.charge(blockBytes);
     }
 

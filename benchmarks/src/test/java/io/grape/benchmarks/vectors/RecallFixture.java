@@ -12,6 +12,7 @@ import io.grape.vectors.model.Row;
 import io.grape.vectors.search.Hits;
 import io.grape.vectors.search.RowFilter;
 import io.grape.vectors.search.SearchParameters;
+import io.grape.vectors.search.SearchPlanner;
 import io.grape.vectors.search.StoreView;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
@@ -130,7 +131,9 @@ final class RecallFixture implements AutoCloseable {
         try (StoreView view = store.newView().begin()) {
             for (float[] query : queries) {
                 double limit = kthDistance(view, query, new SearchParameters());
-                Hits found = view.search(column, query, K, new SearchParameters());
+                // Without an ef, a sweep would hide the faults of a small graph.
+                Hits found = view.search(
+                        column, query, K, new SearchParameters().ef(SearchPlanner.defaultEf(K, points.size())));
                 assertThat(found.count()).isEqualTo(K);
                 visited += found.isExact() ? points.size() : found.visitedRows();
                 hits += countHits(ids(view, found), query, limit);

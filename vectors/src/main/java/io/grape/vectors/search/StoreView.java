@@ -176,7 +176,7 @@ public interface StoreView extends AutoCloseable {
 
     /**
      * Returns the number of rows read since {@link #begin}: one for each vector scored, exactly or by its quantized
-     * code, and one for each call of {@code read}. A row that is read twice counts twice. This measures the cost of a
+     * code, one for each block of a sweep, and one for each call of {@code read}. A row that is read twice counts twice. This measures the cost of a
      * request independently of the machine.
      */
     long rowsRead();
