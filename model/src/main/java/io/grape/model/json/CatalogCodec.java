@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -66,25 +67,33 @@ public final class CatalogCodec {
 
     /** Encodes the paths of automatic indexes by collection id. Returns the empty string if there are none. */
     public static String encodeAutomaticIndexes(Map<Integer, ? extends Collection<String>> pathsById) {
+        return encodeById(pathsById, Trees::scalar);
+    }
+
+    /** Decodes the result of {@link #encodeAutomaticIndexes}, which never enters a log. */
+    public static Map<Integer, List<String>> decodeAutomaticIndexes(String json) {
+        return decodeById(json, JsonNode::asString);
+    }
+
+    /** Encodes lists by collection id, without the empty ones. Returns the empty string if all are. */
+    static <T> String encodeById(Map<Integer, ? extends Collection<T>> listsById, Function<T, JsonNode> encoder) {
         ObjectNode tree = Trees.object();
-        pathsById.forEach((id, paths) -> {
-            if (!paths.isEmpty()) {
-                tree.set(id.toString(), Trees.array(paths, Trees::scalar));
+        listsById.forEach((id, list) -> {
+            if (!list.isEmpty()) {
+                tree.set(id.toString(), Trees.array(list, encoder));
             }
         });
         return tree.isEmpty() ? "" : Trees.toJson(tree);
     }
 
-    /** Decodes the result of {@link #encodeAutomaticIndexes}, which never enters a log. */
-    public static Map<Integer, List<String>> decodeAutomaticIndexes(String json) {
-        Map<Integer, List<String>> pathsById = new HashMap<>();
+    static <T> Map<Integer, List<T>> decodeById(String json, Function<JsonNode, T> decoder) {
+        Map<Integer, List<T>> listsById = new HashMap<>();
         if (!json.isEmpty()) {
             Trees.fromJson(json)
-                    .forEachEntry((id, paths) -> pathsById.put(
-                            Integer.valueOf(id),
-                            paths.valueStream().map(JsonNode::asString).toList()));
+                    .forEachEntry((id, list) -> listsById.put(
+                            Integer.valueOf(id), list.valueStream().map(decoder).toList()));
         }
-        return pathsById;
+        return listsById;
     }
 
     private static JsonNode encodeChange(SchemaChange change) {

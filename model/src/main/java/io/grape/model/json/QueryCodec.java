@@ -12,6 +12,7 @@ import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.RecallTarget;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -250,6 +251,9 @@ public final class QueryCodec {
 
     private static QueryRequest request(Input in, Query query, List<QueryRequest> prefetch, int limit) {
         Input params = in.get("params").takes(PARAMS);
+        if (params.has(RecallTarget.OPTION)) {
+            params.refuse(RecallTarget.OPTION, "set it on the collection, or give this query an hnsw_ef");
+        }
         params.require(!params.isPresent() || params.node().isObject(), "an object");
         int offset = Math.min(in.get("offset").or(0, Input::saturatedCount), Integer.MAX_VALUE - 1);
         return new QueryRequest(

@@ -3,7 +3,6 @@ package io.grape.model.json;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.MeasuredRecall;
 import io.grape.model.schema.RecallTarget;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
@@ -22,25 +21,12 @@ public final class RecallCodec {
 
     /** Encodes the measurements by collection id. Returns the empty string if there are none. */
     public static String encodeById(Map<Integer, List<MeasuredRecall>> measuredById) {
-        ObjectNode tree = Trees.object();
-        measuredById.forEach((id, measured) -> {
-            if (!measured.isEmpty()) {
-                tree.set(id.toString(), Trees.array(measured, RecallCodec::encode));
-            }
-        });
-        return tree.isEmpty() ? "" : Trees.toJson(tree);
+        return CatalogCodec.encodeById(measuredById, RecallCodec::encode);
     }
 
     /** Decodes the result of {@link #encodeById}. */
     public static Map<Integer, List<MeasuredRecall>> decodeById(String json) {
-        Map<Integer, List<MeasuredRecall>> measuredById = new HashMap<>();
-        if (!json.isEmpty()) {
-            Trees.fromJson(json)
-                    .forEachEntry((id, measured) -> measuredById.put(
-                            Integer.valueOf(id),
-                            measured.valueStream().map(RecallCodec::decode).toList()));
-        }
-        return measuredById;
+        return CatalogCodec.decodeById(json, RecallCodec::decode);
     }
 
     private static JsonNode encode(MeasuredRecall measured) {

@@ -174,6 +174,9 @@ public final class SchemaCodec {
         in.takes(Trees.names(UPDATE, "params")).get("params").takes(UPDATE);
         List<SchemaChange> changes = new ArrayList<>();
         ObjectNode options = collectionOptions(in);
+        if (in.node().path(RecallTarget.OPTION).isNull()) {
+            options.putNull(RecallTarget.OPTION);
+        }
         changes.add(SchemaRules.check(new SchemaChange.SetOptions(
                 in.has("params") ? options.setAll(collectionOptions(in.get("params"))) : options)));
         for (String member : List.of("vectors", "sparse_vectors")) {

@@ -94,7 +94,7 @@ public final class TokenScorer {
         return sum;
     }
 
-    /** Estimates from the centroids, roughly but ten times as fast (PLAID; Santhanam et al., CIKM 2022). The first call is slow. */
+    /** Estimates from the centroids, roughly, but with one lookup per token (PLAID; Santhanam et al., CIKM 2022). The first call is slow. */
     public float byCentroids(long span) {
         float sum = 0;
         for (Block block : blocks) {

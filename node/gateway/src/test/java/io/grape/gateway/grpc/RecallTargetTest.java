@@ -62,6 +62,9 @@ class RecallTargetTest {
         call("PATCH", "/collections/audited", "{\"recall_target\": 0.999, \"default_ef\": 50}");
         assertThat(info().at("/recall/target").asDouble()).isEqualTo(0.999);
         assertThat(info().get("recall").findValuesAsString("vector")).containsExactly("tokens");
+
+        call("PATCH", "/collections/audited", "{\"recall_target\": null}");
+        assertThat(info().at("/recall/target").asDouble()).isEqualTo(0.99);
     }
 
     @ParameterizedTest
@@ -84,6 +87,17 @@ class RecallTargetTest {
 
         assertThat(response.statusCode()).isBetween(400, 422);
         assertThat(response.body()).contains("beside hnsw_config");
+    }
+
+    @Test
+    void rejectsATargetInAQuery() {
+        cluster.send("PUT", "/collections/queried", "{}");
+
+        HttpResponse<String> response =
+                cluster.send("POST", "/collections/queried/points/query", "{\"params\": {\"recall_target\": 0.8}}");
+
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains("set it on the collection");
     }
 
     private JsonNode info() {
