@@ -50,7 +50,7 @@ public final class RecallAuditor implements AutoCloseable {
             view = new MappedView(store);
         }
         try {
-            if (measure(view.begin(), sample, calibration.level())) {
+            if (measure(view.begin(), sample, calibration.servedLevel())) {
                 calibration.add(misses, sample.target(), sample.defaultEf(), sample.k());
             }
         } catch (DamagedPointException _) {

@@ -82,8 +82,9 @@ final class Searcher implements Hits {
             collect(vectors, k, parameters);
             topK.sort();
             verifyResults(parameters.meter());
-            if (!isExact()) {
-                audit.offer(vector, offset, query.length * Float.BYTES, k, defaultEf, parameters);
+            // A scan that only a high effort made the cheaper plan is audited too, or the effort could never fall again.
+            if (!isExact() || (defaultEf > 0 && scannedRows > SearchPlanner.graphCost(defaultEf))) {
+                audit.offer(vector, offset, query.length * Float.BYTES, k, defaultEf, parameters, this);
             }
         }
     }
@@ -124,6 +125,7 @@ final class Searcher implements Hits {
     @HotPath
     private @Nullable DenseVectors begin(SearchParameters parameters) {
         strategy = SearchStrategy.EXACT_SCAN;
+        defaultEf = 0;
         effectiveEf = 0;
         scannedRows = 0;
         visitedRows = 0;

@@ -112,7 +112,7 @@ final class TokenSearch implements Hits {
         // A search that only its calibration made exact is audited too, or the effort could never fall again.
         if (!isExact() || (!parameters.isExact() && plannedEf > defaultEf)) {
             UnsafeBuffer bytes = queryBytes();
-            audit.offer(bytes, 0, bytes.capacity(), k, defaultEf, parameters);
+            audit.offer(bytes, 0, bytes.capacity(), k, defaultEf, parameters, this);
         }
         return this;
     }

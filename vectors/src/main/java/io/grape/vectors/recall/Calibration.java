@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The level falls only once a lower one meets the target by two standard errors, and rises only once the current one misses it.
  * The gap between the two keeps it steady. Old audits fade slowly, so two tests detect that the queries have changed, and then forget
  * them at once: a cumulative sum of the misses for harder queries (CUSUM; Page, 1954), and the latest block of audits for easier ones.
+ *
+ * <p>Audits are slow, so a level is in <i>doubt</i> at first, and whenever the scores of the searches drift. Searches then take a
+ * cautious effort, until a trial of a few audits has confirmed or replaced the level.
  */
 public final class Calibration {
     /** A search never takes more than this multiple of the default {@code ef}, nor less than its reciprocal. */
@@ -45,26 +48,33 @@ public final class Calibration {
 
     private static final int MIN_HIGH_LEVEL = DEFAULT_LEVEL - 2 * LEVELS_PER_DOUBLING;
 
+    private static final int TRIAL_AUDITS = 32;
+
+    /** A level fails its trial if it misses this many times what is allowed. */
+    private static final double TRIAL_TOLERANCE = 1.5;
+
+    /** About what hard queries miss at the default {@code ef}. Twice the effort roughly halves that. */
+    private static final double HARD_MISS = 0.02;
+
+    private static final int MAX_CAUTIOUS_EFFORT = 4;
+
     private final Misses remembered = new Misses();
     private final Misses sinceRise = new Misses();
     private final Misses block = new Misses();
+    private final Misses trial = new Misses();
+    private final ScoreDrift drift = new ScoreDrift();
     private double excessMiss;
     private int auditsAtLevel;
-    private int level;
+    private int level = DEFAULT_LEVEL;
+    private int doubtedLevel;
     private int defaultEf;
     private int minEf;
     private long audits;
-    private volatile double effort;
+    private volatile double effort = 1;
     private volatile double target;
     private volatile boolean isSettled;
-
-    /** A large limit starts with twice the default {@code ef}, because that is then only twice the limit. */
-    Calibration(SearchKind kind) {
-        level = kind == SearchKind.LARGE || kind == SearchKind.FILTERED_LARGE
-                ? DEFAULT_LEVEL + LEVELS_PER_DOUBLING
-                : DEFAULT_LEVEL;
-        effort = effortAt(level);
-    }
+    private volatile boolean hasDrifted = true;
+    private volatile boolean isOnTrial;
 
     /** Returns the multiple of the default {@code ef} at a level. */
     public static double effortAt(int level) {
@@ -74,18 +84,31 @@ public final class Calibration {
     /** Returns the multiple of the default {@code ef} that meets a target. */
     @HotPath
     double effort(double wantedRecall) {
-        return wantedRecall <= target ? effort : Math.max(1, effort);
+        boolean isCautious = hasDrifted || isOnTrial || wantedRecall > target;
+        return isCautious ? Math.max(effort, Math.clamp(HARD_MISS / (1 - wantedRecall), 1, MAX_CAUTIOUS_EFFORT)) : effort;
     }
 
-    /** Returns the level that searches use. */
-    public synchronized int level() {
-        return level;
+    /** Records the score of one of a search's results. */
+    @HotPath
+    void observe(float score) {
+        if (drift.add(score)) {
+            hasDrifted = true;
+        }
+    }
+
+    /** Returns the level that searches use, or the next lower one if their cautious effort lies between two. */
+    public synchronized int servedLevel() {
+        int served = level;
+        while (served + 1 < LEVELS && effortAt(served + 1) <= effort(target) + 1e-9) {
+            served++;
+        }
+        return served;
     }
 
     /** Returns whether further audits only watch for a change. */
     @HotPath
     boolean isSettled() {
-        return isSettled;
+        return isSettled && !hasDrifted;
     }
 
     /**
@@ -104,6 +127,7 @@ public final class Calibration {
         auditsAtLevel = wantedRecall == target ? auditsAtLevel + 1 : (int) blockAudits;
         remembered.add(misses, 1 - 1 / (REMEMBERED_BLOCKS * blockAudits));
         boolean isHarder = detectHarderQueries(misses, allowed);
+        isHarder |= failsTrial(misses, allowed);
         detectEasierQueries(misses, allowed, blockAudits);
 
         int lowestLevel = wantedRecall < HIGH_TARGET ? 0 : MIN_HIGH_LEVEL;
@@ -117,7 +141,28 @@ public final class Calibration {
         target = wantedRecall;
         // Where even the highest effort misses the target, more audits would change nothing.
         boolean isSuspect = excessMiss > alarm(allowed) / SUSPICION_DIVISOR && !isCapped();
-        isSettled = remembered.count() >= SETTLING_BLOCKS * blockAudits && !isSuspect;
+        isSettled = remembered.count() >= SETTLING_BLOCKS * blockAudits && !isSuspect && !isOnTrial;
+    }
+
+    private boolean failsTrial(double[] misses, double allowed) {
+        if (hasDrifted) {
+            isOnTrial = true;
+            hasDrifted = false;
+            doubtedLevel = level;
+            trial.clear();
+        }
+        if (!isOnTrial) {
+            return false;
+        }
+        trial.add(misses, 1);
+        isOnTrial = trial.count() < TRIAL_AUDITS;
+        boolean hasFailed = !isOnTrial && trial.mean(doubtedLevel) - trial.mean(LEVELS - 1) > TRIAL_TOLERANCE * allowed;
+        if (hasFailed) {
+            remembered.replaceWith(trial);
+            block.clear();
+            drift.onHarm();
+        }
+        return hasFailed;
     }
 
     private boolean detectHarderQueries(double[] misses, double allowed) {
@@ -174,15 +219,16 @@ public final class Calibration {
 
     /** Returns what the audits show, or null if there were none. */
     synchronized @Nullable RecallEstimate estimate(int columnId, SearchKind kind) {
+        int served = servedLevel();
         return audits == 0
                 ? null
                 : new RecallEstimate(
                         columnId,
                         kind,
-                        1 - remembered.mean(level),
-                        Math.min(1, remembered.margin(level)),
+                        1 - remembered.mean(served),
+                        Math.min(1, remembered.margin(served)),
                         audits,
-                        Math.clamp(Math.round(defaultEf * effort), minEf, SearchPlanner.MAX_EF),
+                        Math.clamp(Math.round(defaultEf * effort(target)), minEf, SearchPlanner.MAX_EF),
                         isCapped());
     }
 }

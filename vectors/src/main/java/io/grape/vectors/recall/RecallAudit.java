@@ -1,5 +1,6 @@
 package io.grape.vectors.recall;
 
+import io.grape.vectors.search.Hits;
 import io.grape.platform.HotPath;
 import io.grape.vectors.search.RowFilter;
 import io.grape.vectors.search.SearchParameters;
@@ -17,6 +18,9 @@ import org.agrona.DirectBuffer;
 public final class RecallAudit {
     private static final SearchKind[] KINDS = SearchKind.values();
 
+    /** Later results have steadier scores, and most searches have this one whatever their limit. */
+    private static final int OBSERVED_RANK = 10;
+
     private final int columnId;
     private final Calibration[] calibrations;
     private final QuerySamples[] samples = new QuerySamples[KINDS.length];
@@ -24,7 +28,7 @@ public final class RecallAudit {
 
     /** Starts without audits. */
     public RecallAudit(int columnId) {
-        this(columnId, Arrays.stream(KINDS).map(Calibration::new).toArray(Calibration[]::new));
+        this(columnId, Arrays.stream(KINDS).map(_ -> new Calibration()).toArray(Calibration[]::new));
     }
 
     private RecallAudit(int columnId, Calibration[] calibrations) {
@@ -62,13 +66,16 @@ public final class RecallAudit {
      * @param defaultEf its {@code ef} at an effort of 1
      */
     @HotPath
-    public void offer(DirectBuffer query, int offset, int length, int k, int defaultEf, SearchParameters parameters) {
+    public void offer(DirectBuffer query, int offset, int length, int k, int defaultEf, SearchParameters parameters, Hits hits) {
         RowFilter filter = parameters.filter();
         boolean isCalibrated = parameters.recallTarget() != SearchParameters.NO_TARGET
                 && parameters.ef() == SearchParameters.DEFAULT_EF
                 && parameters.effort() == 1;
         if (isCalibrated && (filter == null || filter.isExact())) {
             int kind = SearchKind.of(k, filter != null).ordinal();
+            if (hits.count() > 0) {
+                calibrations[kind].observe(hits.score(Math.min(OBSERVED_RANK, hits.count()) - 1));
+            }
             samples[kind].offer(query, offset, length, k, defaultEf, parameters, !calibrations[kind].isSettled());
         }
     }

@@ -14,7 +14,7 @@ class CalibrationTest {
     private static final double EASY = 0.002;
     private static final double HARD = 0.04;
 
-    private final Calibration calibration = new Calibration(SearchKind.PLAIN);
+    private final Calibration calibration = new Calibration();
     private Random random = new Random(1);
 
     @ParameterizedTest
@@ -36,15 +36,15 @@ class CalibrationTest {
         random = new Random(seed);
         double missByDefault = EASY * (1 + seed * seed / 4.0);
         audit(missByDefault, 0.99, 2_000);
-        int lowest = calibration.level();
+        int lowest = calibration.servedLevel();
         int highest = lowest;
         int changes = 0;
         for (int i = 0; i < 10_000; i++) {
-            int before = calibration.level();
+            int before = calibration.servedLevel();
             audit(missByDefault, 0.99, 1);
-            changes += calibration.level() == before ? 0 : 1;
-            lowest = Math.min(lowest, calibration.level());
-            highest = Math.max(highest, calibration.level());
+            changes += calibration.servedLevel() == before ? 0 : 1;
+            lowest = Math.min(lowest, calibration.servedLevel());
+            highest = Math.max(highest, calibration.servedLevel());
         }
         assertThat(highest - lowest).isLessThanOrEqualTo(2);
         assertThat(changes).isLessThanOrEqualTo(6);
@@ -65,6 +65,49 @@ class CalibrationTest {
         assertThat(calibration.effort(0.99)).isLessThan(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+    void hardQueriesComeCloseToTheTargetFromTheStartAndWithoutAuditsAfterADrift(int seed) {
+        random = new Random(seed);
+        for (int i = 0; i < 100; i++) {
+            assertThat(miss(HARD, calibration.effort(0.99))).isLessThan(i < 32 ? 0.02 : 0.041);
+            audit(HARD, 0.99, 1);
+        }
+        audit(EASY, 0.99, 3_000);
+        observe(0, 5_000);
+        assertThat(calibration.effort(0.99)).isLessThan(0.6);
+
+        observe(-1, 100);
+
+        assertThat(calibration.isSettled()).isFalse();
+        for (int i = 0; i < 200; i++) {
+            assertThat(miss(HARD, calibration.effort(0.99))).isLessThan(0.025);
+            audit(HARD, 0.99, 1);
+        }
+    }
+
+    @Test
+    void harmlessDriftsSoonStopRaisingTheEffort() {
+        audit(EASY, 0.99, 3_000);
+        int raised = 0;
+        for (int period = 0; period < 200; period++) {
+            observe(period % 2, 1_000);
+            raised += calibration.effort(0.99) > 1 ? 1 : 0;
+            audit(0, 0.99, 40);
+            assertThat(calibration.effort(0.99)).isLessThan(1);
+        }
+        assertThat(raised).isBetween(1, 6);
+    }
+
+    @Test
+    void steadyScoresRaiseNoDoubt() {
+        audit(EASY, 0.99, 3_000);
+
+        observe(7, 200_000);
+
+        assertThat(calibration.effort(0.99)).isLessThan(1);
+    }
+
     @Test
     void aFewPerfectAuditsProveNothing() {
         audit(0, 0.99, 90);
@@ -82,11 +125,11 @@ class CalibrationTest {
     @Test
     void oneFailedQueryDoesNotMoveASettledEffortFar() {
         audit(EASY, 0.99, 3_000);
-        int level = calibration.level();
+        int level = calibration.servedLevel();
 
         audit(1_000, 0.99, 1);
 
-        assertThat(calibration.level()).isBetween(level, level + 1);
+        assertThat(calibration.servedLevel()).isBetween(level, level + 1);
     }
 
     @Test
@@ -102,9 +145,15 @@ class CalibrationTest {
         audit(EASY, 0.9, 1_000);
 
         assertThat(calibration.effort(0.9)).isLessThan(0.2);
-        assertThat(calibration.effort(0.99)).isEqualTo(1);
+        assertThat(calibration.effort(0.99)).isCloseTo(2, within(0.01));
         audit(EASY, 0.99, 1);
         assertThat(miss(EASY, calibration.effort(0.99))).isLessThan(0.015);
+    }
+
+    private void observe(double mean, int searches) {
+        for (int i = 0; i < searches; i++) {
+            calibration.observe((float) (mean + random.nextGaussian()));
+        }
     }
 
     private static double miss(double missByDefault, double effort) {
