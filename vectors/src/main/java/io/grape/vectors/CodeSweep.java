@@ -25,7 +25,6 @@ final class CodeSweep {
     private int encodedRows;
     private int blocksFrom;
     private int blocksEnd;
-    private boolean isPrepared;
 
     CodeSweep(SignBlocks blocks, GraphSearcher searcher, RowScanner scanner, int dimension) {
         this.blocks = blocks;
@@ -42,7 +41,6 @@ final class CodeSweep {
         blocksEnd = blocks.end();
         blocksFrom = blocks.from();
         encodedRows = Math.max(indexed, Math.min(blocksEnd, snapshotRows));
-        isPrepared = false;
     }
 
     /** Returns the number of leading rows that have a 4-bit code. */
@@ -60,11 +58,11 @@ final class CodeSweep {
     /** Estimates the share of the indexed rows whose signs cannot rule them out. Requires {@link #requestAll}. */
     @HotPath
     double survivingShare(float threshold) {
-        prepare(threshold);
+        searcher.setSignThreshold(threshold);
         int ruledOut = 0;
         for (long row = 0; row < PROBED_ROWS; row += BLOCK_ROWS) {
             int first = (int) (row * Math.min(indexedRows, blocksEnd) / PROBED_ROWS) & -BLOCK_ROWS;
-            ruledOut += Long.bitCount(searcher.ruleOutBySigns(first));
+            ruledOut += Integer.bitCount(searcher.ruleOutBySigns(first));
         }
         return 1 - (double) ruledOut / PROBED_ROWS;
     }
@@ -76,7 +74,7 @@ final class CodeSweep {
      */
     @HotPath
     void run(int from, int to, long @Nullable [] matches, ExactScorer out) {
-        prepare(scanner.pruningThreshold(out));
+        searcher.setSignThreshold(scanner.pruningThreshold(out));
         int count = 0;
         for (long first = from & -BLOCK_ROWS; first < to; first += BLOCK_ROWS) {
             long rows = -1L >>> (Long.SIZE - Math.min(BLOCK_ROWS, to - first)) & -1L << Math.max(0, from - first);
@@ -97,14 +95,5 @@ final class CodeSweep {
             }
         }
         scanner.collectByCodes(batch, count, true, out);
-    }
-
-    @HotPath
-    private void prepare(float threshold) {
-        if (blocksFrom < blocksEnd && !isPrepared) {
-            searcher.prepareSigns();
-            isPrepared = true;
-        }
-        searcher.setSignThreshold(threshold);
     }
 }

@@ -104,9 +104,7 @@ public final class GraphIndexer implements ColumnIndexer {
                 }
                 workCount += done;
             }
-            return maintenance == null
-                    ? workCount
-                    : workCount + maintenance.doWork(limit) + graph.bounds().doWork();
+            return maintenance == null ? workCount : workCount + maintenance.doWork(limit) + graph.deriveForSearches();
         } finally {
             pin.leave();
         }

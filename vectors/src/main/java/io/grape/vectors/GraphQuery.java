@@ -36,6 +36,9 @@ final class GraphQuery implements AutoCloseable {
 
     private static final int WIDENING_FACTOR = 4;
 
+    /** What a traversal costs with the blocks of neighbors, relative to one without. */
+    private static final double BLOCK_COST_SHARE = 0.75;
+
     /** A query that leaves many rows to the sweep is also hard for the graph, so the sweep may cost this much more. */
     private static final int MAX_SWEEP_OVERRUN = 2;
 
@@ -156,7 +159,9 @@ final class GraphQuery implements AutoCloseable {
         }
         searcher.prepare(query);
         double nodesPerRow = nodesPerLiveRow(liveRows);
-        if (sweepsIfCheaper(k, SearchPlanner.graphCost(ef * nodesPerRow), null, out)) {
+        double graphCost =
+                SearchPlanner.graphCost(ef * nodesPerRow) * (searcher.hasNeighborBlocks() ? BLOCK_COST_SHARE : 1);
+        if (sweepsIfCheaper(k, graphCost, null, out)) {
             return SearchStrategy.QUANTIZED_SCAN;
         }
         SearchStrategy strategy = SearchStrategy.EXACT_SCAN;

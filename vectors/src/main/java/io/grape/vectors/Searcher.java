@@ -82,7 +82,8 @@ final class Searcher implements Hits {
             collect(vectors, k, parameters);
             topK.sort();
             verifyResults(parameters.meter());
-            // A scan that only a high effort made the cheaper plan is audited too, or the effort could never fall again.
+            // A scan that only a high effort made the cheaper plan is audited too, or the effort could never fall
+            // again.
             if (!isExact() || (defaultEf > 0 && scannedRows > SearchPlanner.graphCost(defaultEf))) {
                 audit.offer(vector, offset, query.length * Float.BYTES, k, defaultEf, parameters, this);
             }

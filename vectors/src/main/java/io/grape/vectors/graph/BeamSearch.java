@@ -35,6 +35,9 @@ final class BeamSearch {
     /** Nodes form a remote cluster if their distances are below this fraction of their distance from the query. */
     private static final float REMOTE_CLUSTER_RATIO = 0.6f;
 
+    /** A neighbor that its block rules out in error gets another chance, so a small margin suffices. */
+    private static final float BLOCK_STANDARD_ERRORS = 1.4f;
+
     private static final int MIN_SAMPLES_PER_EF = 16;
     private static final int MAX_SAMPLES_PER_EF = 64;
 
@@ -52,6 +55,7 @@ final class BeamSearch {
     private final int[] entryNodes = new int[EntryPoints.CAPACITY];
     private final float[] groupDistances = new float[EntryGroups.GROUP_COUNT];
     private final int[] slots = new int[MAX_DEGREE];
+    private final int[] blockSlots = new int[MAX_DEGREE];
     private final long[] skippedLists = new long[MAX_DEGREE];
     private final int[] candidates = new int[MAX_DEGREE];
     private final float[] distances = new float[MAX_DEGREE + 1];
@@ -67,6 +71,7 @@ final class BeamSearch {
     private WorkMeter meter = WorkMeter.UNLIMITED;
     private long ignoredSequence;
     private int bound;
+    private int nodesWithBlocks;
     private int ef;
     private int maxCopies;
     private int anchorRank;
@@ -106,6 +111,12 @@ final class BeamSearch {
         // A reopened graph counts its nodes while it is verified.
         long nodeCount = graph.isVerified() ? graph.nodeCount() : graph.indexedAcquire();
         terminationFactor = graph.growth().terminationFactor(ef, rank, nodeCount);
+    }
+
+    /** Makes subsequent searches use the {@link NeighborBlocks} of a number of leading nodes. */
+    @HotPath
+    void useBlocks(int coveredNodes) {
+        nodesWithBlocks = coveredNodes;
     }
 
     /** Makes subsequent searches ignore the nodes that are deleted as of a sequence number, or none if it is 0. */
@@ -167,11 +178,42 @@ final class BeamSearch {
                 return false;
             }
             beam.markExpanded(next);
-            collectUnvisitedNeighbors(beam.node(next));
-            prefetchNext(next + 1);
-            offerNeighbors();
+            if (!exact && beam.node(next) < nodesWithBlocks) {
+                expandByBlocks(next);
+            } else {
+                collectUnvisitedNeighbors(beam.node(next));
+                prefetchNext(next + 1);
+                offerNeighbors();
+            }
         }
         return true;
+    }
+
+    /**
+     * Offers only the neighbors that may soon be expanded, because most of the others would leave the beam again. They stay
+     * unvisited, and those that belong in it are in later lists too.
+     */
+    @HotPath
+    private void expandByBlocks(int position) {
+        int node = beam.node(position);
+        prefetchSink = graph.neighborBlocks().prefetch(node);
+        graph.neighborBlocks().readList(node, slots);
+        int rank = anchorRank + 2 * position;
+        offerSlots(node, rank < beam.count() ? beam.distance(rank) : beam.threshold());
+    }
+
+    /** Offers the nodes in {@link #slots} that the blocks of their list cannot rule out. */
+    @HotPath
+    private void offerSlots(int list, float threshold) {
+        scorer.signs().setThreshold(threshold, BLOCK_STANDARD_ERRORS);
+        ensureVisitedCapacity();
+        candidateCount = 0;
+        int ruledOut = graph.neighborBlocks().ruleOut(list, scorer.signs(), slots, blockSlots);
+        for (int kept = ~ruledOut; kept != 0; kept &= kept - 1) {
+            addNeighbor(NodeFiles.neighborOf(slots[Integer.numberOfTrailingZeros(kept)]));
+        }
+        scoredCount++;
+        offerCandidates(beam.threshold(), Float.POSITIVE_INFINITY);
     }
 
     /** Tests the termination condition, ignoring differences within the quantization error. */
@@ -281,6 +323,10 @@ final class BeamSearch {
 
     @HotPath
     private void seed() {
+        if (!exact && nodesWithBlocks > 0) {
+            seedByBlocks();
+            return;
+        }
         // Entries are grouped by distance, so the best entry by inner product may belong to a head that scores poorly.
         EntryGroups groups = scorer.isInnerProduct() ? null : graph.entries().groups();
         if (groups == null) {
@@ -295,6 +341,22 @@ final class BeamSearch {
         // Similar rows often arrive together, in a region that has no entry point yet.
         addIfLinked(Math.min(bound, graph.indexedAcquire()) - 1);
         offerSeeds();
+    }
+
+    /** Offers enough entry points to give a threshold, and then those of the others that may be the nearest. */
+    @HotPath
+    private void seedByBlocks() {
+        addIfLinked(Math.min(bound, graph.indexedAcquire()) - 1);
+        for (int i = 0;
+                i < Math.min(DistanceGrowth.anchorRank(1), graph.entries().count());
+                i++) {
+            add(graph.entries().node(i));
+        }
+        offerCandidates(Float.POSITIVE_INFINITY);
+        for (int list = -1; list >= -NeighborBlocks.ENTRY_LISTS; list--) {
+            graph.neighborBlocks().readList(list, slots);
+            offerSlots(list, beam.count() > 0 ? beam.distance(0) : Float.POSITIVE_INFINITY);
+        }
     }
 
     /** Offers the group heads, then the members of the nearest groups. */
@@ -396,6 +458,12 @@ final class BeamSearch {
     /** Scores the candidates and moves the competitive ones to the beam. */
     @HotPath
     private void offerCandidates(float threshold) {
+        offerCandidates(threshold, threshold);
+    }
+
+    /** Like the other overload, with the distance beyond which binary codes may rule candidates out. */
+    @HotPath
+    private void offerCandidates(float threshold, float binaryThreshold) {
         int count = candidateCount;
         candidateCount = 0;
         scoredCount += count;
@@ -403,7 +471,7 @@ final class BeamSearch {
         if (exact) {
             scorer.scoreExactly(candidates, count, distances);
         } else {
-            count = scorer.codes().score(candidates, count, threshold, distances);
+            count = scorer.codes().score(candidates, count, binaryThreshold, distances);
         }
         for (int i = 0; i < count; i++) {
             if (!(distances[i] > threshold)
@@ -445,18 +513,22 @@ final class BeamSearch {
     void collectUnvisitedNeighbors(int node) {
         ensureVisitedCapacity();
         NodeFiles.readSlots(AddressSpace.ALL, nodes.linksAddress(node), slots);
-        int count = 0;
+        candidateCount = 0;
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = NodeFiles.neighborOf(slots[slot]);
-            if (isInBounds(neighbor)) {
-
-                candidates[count] = neighbor;
-                visitedNodes[visitedCount + count] = neighbor;
-                count += markVisited(neighbor);
-            }
+            addNeighbor(NodeFiles.neighborOf(slots[slot]));
         }
-        visitedCount += count;
-        candidateCount = count;
+    }
+
+    /** Like {@link #add}, but without a branch on whether the node is visited. The arrays must have room for it. */
+    @HotPath
+    private void addNeighbor(int node) {
+        if (isInBounds(node)) {
+            int isNew = markVisited(node);
+            candidates[candidateCount] = node;
+            visitedNodes[visitedCount] = node;
+            candidateCount += isNew;
+            visitedCount += isNew;
+        }
     }
 
     /** Marks a node within the bound. Returns 1 if it was unvisited, otherwise 0. */

@@ -81,7 +81,7 @@ public final class CodeBounds {
     }
 
     /** Covers the next block of indexed rows if the bounds are wanted, and returns the number of blocks covered. */
-    public int doWork() {
+    int doWork() {
         int first = coveredRows;
         // The verification of a reopened graph may still replace codes.
         if (!isWanted || graph.indexedAcquire() - first < blockRows() || !graph.isVerified()) {

@@ -25,7 +25,6 @@ public final class GraphSearcher implements AutoCloseable {
     private final BeamSearch search;
     private final NodeScorer scorer;
     private final BoundedScorer bounded;
-    private final SignScorer signs;
     private final int[] batch = new int[NodeLayout.MAX_DEGREE];
     private final float[] estimates = new float[NodeLayout.MAX_DEGREE + 1];
     private int indexed;
@@ -37,7 +36,6 @@ public final class GraphSearcher implements AutoCloseable {
         this.scorer = new NodeScorer(graph.nodes(), graph.rows(), graph.rows().metric() == Metric.DOT);
         this.search = new BeamSearch(graph, scorer);
         this.bounded = new BoundedScorer(graph, scorer.codes());
-        this.signs = new SignScorer(graph.signs(), scorer);
     }
 
     /**
@@ -102,22 +100,18 @@ public final class GraphSearcher implements AutoCloseable {
         return bounded.retainWithin(rows, count, threshold);
     }
 
-    /** Prepares {@link #ruleOutBySigns} for the query. */
-    @HotPath
-    public void prepareSigns() {
-        signs.prepare();
-    }
-
     /** Sets the largest competitive distance for {@link #ruleOutBySigns}. */
     @HotPath
     public void setSignThreshold(float threshold) {
-        signs.setThreshold(threshold, standardErrors);
+        scorer.signs().setThreshold(threshold, standardErrors);
     }
 
     /** Returns a bit for each row of one of the {@link SignBlocks}, which is set if the row is almost certainly not competitive. */
     @HotPath
-    public long ruleOutBySigns(int firstRow) {
-        return signs.ruleOut(firstRow);
+    public int ruleOutBySigns(int firstRow) {
+        int ruledOut = scorer.signs().ruleOut(graph.signs().blockAddress(firstRow));
+        // Tested afterwards, because the block may have been discarded meanwhile.
+        return firstRow < graph.signs().from() ? 0 : ruledOut;
     }
 
     /** Makes {@link #retainWithin} and {@link #setSignThreshold} use {@link #TIE_STANDARD_ERRORS} for the rest of this query. */
@@ -129,6 +123,12 @@ public final class GraphSearcher implements AutoCloseable {
     /** Returns the query, rotated and centered. */
     public float[] transformedQuery() {
         return scorer.vector();
+    }
+
+    /** Returns whether the graph has {@link NeighborBlocks}, which make its searches cheaper. */
+    @HotPath
+    public boolean hasNeighborBlocks() {
+        return graph.neighborBlocks().coveredNodes() > indexed / 2;
     }
 
     /** Returns whether codes can estimate this graph's metric, and are cheaper to score than vectors. */
@@ -164,6 +164,7 @@ public final class GraphSearcher implements AutoCloseable {
     private void configure(int ef, int k, WorkMeter meter) {
         int rank = DistanceGrowth.anchorRank(k);
         search.configure(ef, rank, rank, meter);
+        search.useBlocks(graph.neighborBlocks().onSearch());
     }
 
     /**

@@ -430,7 +430,7 @@ final class NodeFiles implements AutoCloseable {
      *
      * @return the number of nodes that fit in the budget and were read
      */
-    int preload(int count, PreloadBudget memory) {
+    int preload(int count, GraphMemory memory) {
         long bytes = memory.reserveUpTo((long) count * layout.nodeBytes());
         releasePreloaded = () -> memory.release(bytes);
         int loaded = (int) (bytes / layout.nodeBytes());

@@ -22,6 +22,7 @@ final class NodeScorer implements AutoCloseable {
     private final boolean prefersCodes;
     private final Arena arena = Arena.ofShared();
     private final QuantizedScorer codes;
+    private final SignScorer signs;
     private final MemorySegment query;
     private final float[] vector;
     private final long[] addresses = new long[NodeLayout.MAX_DEGREE];
@@ -37,6 +38,7 @@ final class NodeScorer implements AutoCloseable {
         this.codes = new QuantizedScorer(nodes, arena, innerProduct);
         this.query = arena.allocate(space.floatBytes(), NodeLayout.CACHE_LINE_BYTES);
         this.vector = new float[nodes.layout().paddedDimension()];
+        this.signs = new SignScorer(vector, arena, innerProduct);
     }
 
     /** Returns the query buffer. Fill it with the zero-padded vector, then call {@link #prepare}. */
@@ -50,6 +52,7 @@ final class NodeScorer implements AutoCloseable {
         MemorySegment.copy(vector, 0, query, NodeFiles.FLOAT, 0, vector.length);
         transform.apply(vector);
         codes.prepare(vector);
+        signs.prepare(codes.querySquaredNorm());
     }
 
     boolean isInnerProduct() {
@@ -72,6 +75,10 @@ final class NodeScorer implements AutoCloseable {
 
     QuantizedScorer codes() {
         return codes;
+    }
+
+    SignScorer signs() {
+        return signs;
     }
 
     RowSpace space() {

@@ -39,9 +39,7 @@ final class QuantizedScorer {
     private final int factorOffset;
     private final int normOffset;
     private final int quantizedOffset;
-    /** Number of leading code bytes prefetched for every candidate. */
-    private final int headBytes;
-
+    private final int codeStride;
     private final int simdBlocks;
     private final int words;
     private final MemorySegment weights;
@@ -55,6 +53,7 @@ final class QuantizedScorer {
     private final boolean hasBinaryCode;
     private final boolean innerProduct;
     private final BinaryScorer binaryScorer;
+    private boolean hasBitPlanes;
     private float querySquaredNorm;
     private float step;
     private float zeroPointCorrection;
@@ -71,7 +70,7 @@ final class QuantizedScorer {
         this.innerProduct = innerProduct;
         // Binary codes bound distances only, not inner products.
         this.hasBinaryCode = layout.hasBinaryCode() && !innerProduct;
-        this.headBytes = hasBinaryCode ? layout.quantizedOffset() : layout.codeStride();
+        this.codeStride = layout.codeStride();
         this.words = layout.words();
         this.simdBlocks = (words + LANES - 1) / LANES;
         // The weights for the four nibbles of a word are stored in four consecutive SIMD vectors.
@@ -123,9 +122,7 @@ final class QuantizedScorer {
                         shiftedWeights, nibble * words + first, weights, SHORT, offset, Math.min(LANES, words - first));
             }
         }
-        if (hasBinaryCode) {
-            binaryScorer.prepare(quantizedQuery, step, squared);
-        }
+        hasBitPlanes = false;
     }
 
     /**
@@ -150,15 +147,26 @@ final class QuantizedScorer {
         for (int i = 0; i < count; i++) {
             addresses[i] = nodes.codeAddress(bases, candidates[i]);
         }
-        prefetchSink = AddressSpace.prefetch(addresses, count, 0, headBytes);
-        int remaining = hasBinaryCode && threshold < Float.POSITIVE_INFINITY
-                ? binaryScorer.retainCompetitive(candidates, addresses, count, threshold, standardErrors)
+        boolean prunes = hasBinaryCode && threshold < Float.POSITIVE_INFINITY;
+        prefetchSink = AddressSpace.prefetch(addresses, count, 0, prunes ? quantizedOffset : codeStride);
+        int remaining = prunes
+                ? binaryScorer().retainCompetitive(candidates, addresses, count, threshold, standardErrors)
                 : count;
         multiply(addresses, remaining, sums);
         for (int i = 0; i < remaining; i++) {
             estimates[i] = innerProduct ? negatedProduct(addresses[i], sums[i]) : distance(addresses[i], sums[i]);
         }
         return remaining;
+    }
+
+    /** A search through {@link NeighborBlocks} never needs it. */
+    @HotPath
+    private BinaryScorer binaryScorer() {
+        if (!hasBitPlanes) {
+            binaryScorer.prepare(quantizedQuery, step, querySquaredNorm);
+            hasBitPlanes = true;
+        }
+        return binaryScorer;
     }
 
     /** Computes the dot products of the {@link #quantizedQuery} with the levels of codes, as {@link Kernels#int4Query} does. */
@@ -170,6 +178,10 @@ final class QuantizedScorer {
     /** Returns the query in units of {@link #step}. The caller must not modify it. */
     int[] quantizedQuery() {
         return quantizedQuery;
+    }
+
+    float querySquaredNorm() {
+        return querySquaredNorm;
     }
 
     float step() {

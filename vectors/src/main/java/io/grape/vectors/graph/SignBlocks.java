@@ -53,9 +53,14 @@ public final class SignBlocks {
         this.nodes = nodes;
         this.rows = rows;
         this.blocks = nodes.newArray(FastScan.blockBytes(layout.paddedDimension()));
-        this.isUseful = NodeScorer.prefersCodes(rows, layout) && Kernels.isSimdSupported();
+        this.isUseful = canEstimate(rows, layout);
         this.words = new short[layout.words()];
         this.signs = new byte[FastScan.codeBytes(layout.paddedDimension())];
+    }
+
+    /** Returns whether blocks of signs can estimate the distances of a graph, and are faster than its other codes. */
+    static boolean canEstimate(RowVectors rows, NodeLayout layout) {
+        return NodeScorer.prefersCodes(rows, layout) && Kernels.isSimdSupported();
     }
 
     /** Has long backlogs covered from now on. Write-only collections and the targets of compactions need no blocks. */
@@ -158,11 +163,17 @@ public final class SignBlocks {
         }
         float norm = AddressSpace.ALL.get(NodeFiles.FLOAT, code + layout.normOffset());
         float factor = AddressSpace.ALL.get(NodeFiles.FLOAT, code + layout.factorOffset()) * squares / (2 * sum);
-        if (rows.metric() == Metric.DOT) {
+        writeRow(blockAddress(row), row % BLOCK_ROWS, signs, norm, factor, rows.metric());
+    }
+
+    /** Writes a row of any block, given the squared norm and the factor f of its signs. */
+    @HotPath
+    static void writeRow(long block, int row, byte[] signs, float norm, float factor, Metric metric) {
+        if (metric == Metric.DOT) {
             // The original vector is the inverted one divided by its squared norm.
-            FastScan.writeRow(blockAddress(row), row % BLOCK_ROWS, signs, 0, norm > 0 ? factor / norm : 0);
+            FastScan.writeRow(block, row, signs, 0, norm > 0 ? factor / norm : 0);
         } else {
-            FastScan.writeRow(blockAddress(row), row % BLOCK_ROWS, signs, norm, 2 * factor);
+            FastScan.writeRow(block, row, signs, norm, 2 * factor);
         }
     }
 }

@@ -3,12 +3,14 @@ package io.grape.vectors.graph;
 import io.grape.platform.HotPath;
 import io.grape.vectors.kernel.FastScan;
 import io.grape.vectors.kernel.Kernels;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Rules out rows by their {@link SignBlocks}. Its bound is statistical and assumes a random rotation, so it can err.
+ * Rules out the rows of {@link SignBlocks} and {@link NeighborBlocks}. Its bound is statistical and assumes a random rotation, so it
+ * can err.
  *
- * <p>Not thread-safe. The caller must hold a reader pin, and call {@link #prepare} and {@link #setThreshold} before scoring.
+ * <p>Not thread-safe. The caller must hold a reader pin, and call {@link #setThreshold} before scoring.
  */
 final class SignScorer {
     /** Variance of the product of the signs with a unit vector that is orthogonal to their own (RaBitQ, section 3.2). */
@@ -20,62 +22,63 @@ final class SignScorer {
     /** Exceeds the sine of the angle between a vector and its 4-bit code. */
     private static final float CODE_ERROR = 0.15f;
 
-    private final SignBlocks blocks;
-    private final NodeScorer scorer;
+    private final float[] query;
+    private final Arena arena;
+    private final boolean innerProduct;
     private final int codeBytes;
-    private final float[] stepAndOffset = new float[2];
+    private final float[] stepAndShift = new float[2];
     private MemorySegment table = MemorySegment.NULL;
+    private boolean hasTable;
     private float squaredNorm;
-    private float scale;
     private float shift;
-    private float margin;
     private float limit;
 
-    SignScorer(SignBlocks blocks, NodeScorer scorer) {
-        this.blocks = blocks;
-        this.scorer = scorer;
-        this.codeBytes = FastScan.codeBytes(scorer.vector().length);
+    /** Creates a scorer of whichever transformed query is in an array. */
+    SignScorer(float[] query, Arena arena, boolean innerProduct) {
+        this.query = query;
+        this.arena = arena;
+        this.innerProduct = innerProduct;
+        this.codeBytes = FastScan.codeBytes(query.length);
     }
 
-    /** Takes over the query for which the {@link NodeScorer} was last prepared. Allocates the first time. */
-    void prepare() {
-        float[] query = scorer.vector();
-        if (table.byteSize() == 0) {
-            table = scorer.arena().allocate(FastScan.tableBytes(query.length), Kernels.ROW_ALIGNMENT_BYTES);
-        }
-        float total = 0;
-        squaredNorm = 0;
-        for (float component : query) {
-            squaredNorm += component * component;
-            total += component;
-        }
-        FastScan.writeTable(query, table, stepAndOffset);
-        // <q, s> is twice the sum of q over the set bits, minus the sum of all of q.
-        scale = 2 * stepAndOffset[0];
-        shift = 2 * stepAndOffset[1] - total;
+    /** Announces a new query. Its table is written only once it is needed. */
+    @HotPath
+    void prepare(float querySquaredNorm) {
+        squaredNorm = querySquaredNorm;
+        hasTable = false;
     }
 
     /** Sets the largest competitive distance or negated inner product, and the margin by which an estimate may exceed it. */
     @HotPath
     void setThreshold(float threshold, float standardErrors) {
+        if (!hasTable) {
+            writeTable();
+        }
         float orthogonal = squaredNorm;
-        if (!scorer.isInnerProduct()) {
+        if (!innerProduct) {
             // Only the part of the query that is orthogonal to a code causes an error, and it is no longer than their
             // distance.
             float reach = (float) (Math.sqrt(Math.abs(threshold)) + CODE_ERROR * Math.sqrt(squaredNorm));
             orthogonal = Math.min(orthogonal, reach * reach);
         }
-        float variance = BINARY_VARIANCE * orthogonal + ROUNDING_VARIANCE * 2 * codeBytes * scale * scale;
-        margin = standardErrors * (float) Math.sqrt(variance);
-        limit = scorer.isInnerProduct() ? threshold : threshold - squaredNorm;
+        float step = stepAndShift[0];
+        float variance = BINARY_VARIANCE * orthogonal + ROUNDING_VARIANCE * query.length * step * step;
+        shift = stepAndShift[1] + standardErrors * (float) Math.sqrt(variance);
+        limit = innerProduct ? threshold : threshold - squaredNorm;
     }
 
-    /** Returns a bit for each row of the block that starts at {@code first}, which is set if the row is ruled out. */
+    /** Allocates the first time. */
+    private void writeTable() {
+        if (table.byteSize() == 0) {
+            table = arena.allocate(FastScan.tableBytes(query.length), Kernels.ROW_ALIGNMENT_BYTES);
+        }
+        FastScan.writeTable(query, table.address(), stepAndShift);
+        hasTable = true;
+    }
+
+    /** Returns a bit for each row of a block, which is set if the row is ruled out. */
     @HotPath
-    long ruleOut(int first) {
-        long ruledOut =
-                Kernels.fastScan(table.address(), blocks.blockAddress(first), codeBytes, scale, shift + margin, limit);
-        // Tested afterwards, because the block may have been discarded meanwhile.
-        return first < blocks.from() ? 0 : ruledOut;
+    int ruleOut(long block) {
+        return Kernels.fastScan(table.address(), block, codeBytes, 2 * stepAndShift[0], shift, limit);
     }
 }

@@ -59,6 +59,7 @@ public final class VectorGraph implements AutoCloseable {
     private final CodeChecksums checksums;
     private final CodeBounds bounds;
     private final SignBlocks signs;
+    private final NeighborBlocks neighborBlocks;
     /** Holds the expected code checksums until a reopened graph has been verified. */
     private volatile @Nullable GraphManifest manifestToVerify;
 
@@ -79,6 +80,7 @@ public final class VectorGraph implements AutoCloseable {
         this.checksums = new CodeChecksums(nodes);
         this.bounds = new CodeBounds(this, nodes, rows);
         this.signs = new SignBlocks(this, nodes, rows);
+        this.neighborBlocks = new NeighborBlocks(this, nodes, GraphMemory.NEIGHBOR_BLOCKS);
         this.rotation = new Rotation(layout.paddedDimension(), config.seed());
     }
 
@@ -124,7 +126,7 @@ public final class VectorGraph implements AutoCloseable {
             throw new VectorsException(Reason.SHAPE_MISMATCH, "graph does not match the rows in the store");
         }
         nodes.open(upTo);
-        int preloaded = nodes.preload(upTo, PreloadBudget.PROCESS);
+        int preloaded = nodes.preload(upTo, GraphMemory.PRELOAD);
         if (preloaded < upTo) {
             LOGGER.warn(
                     "Graphs exceed 75 % of memory, so searches will read them from disk; add memory or nodes:"
@@ -471,6 +473,16 @@ public final class VectorGraph implements AutoCloseable {
         return signs;
     }
 
+    @HotPath
+    NeighborBlocks neighborBlocks() {
+        return neighborBlocks;
+    }
+
+    /** Extends or refreshes the data that searches have asked to be derived from the codes, and returns the work count. Builder thread only. */
+    public int deriveForSearches() {
+        return bounds.doWork() + neighborBlocks.doWork();
+    }
+
     Consolidation consolidation() {
         return consolidation;
     }
@@ -515,6 +527,7 @@ public final class VectorGraph implements AutoCloseable {
     /** Unmaps all files. No search or insertion may be in progress. */
     @Override
     public void close() {
+        neighborBlocks.close();
         nodes.close();
     }
 }

@@ -220,14 +220,14 @@ final class ArrayKernels {
     }
 
     @HotPath
-    static long fastScan(long table, long block, int codeBytes, float scale, float shift, float limit) {
+    static int fastScan(long table, long block, int codeBytes, float scale, float shift, float limit) {
         int rows = FastScan.BLOCK_ROWS;
         int bytes = codeBytes * rows;
         Operands operands = OPERANDS.get();
         byte[] entries = operands.bytes(0, table, 2 * bytes);
         byte[] codes = operands.bytes(1, block, bytes);
         float[] terms = operands.floats(0, block + bytes, 2 * rows);
-        long ruledOut = 0;
+        int ruledOut = 0;
         for (int row = 0; row < rows; row++) {
             int lane = FastScan.laneOf(row);
             int sum = 0;
@@ -236,7 +236,7 @@ final class ArrayKernels {
             }
             float factor = terms[rows + row];
             if (factor > 0 && terms[row] - factor * (sum * scale + shift) > limit) {
-                ruledOut |= 1L << row;
+                ruledOut |= 1 << row;
             }
         }
         return ruledOut;
@@ -253,7 +253,7 @@ final class ArrayKernels {
             byte[] signs = operands.bytes(1, code, codeBytes);
             float[] terms = operands.floats(0, code + codeBytes, 2);
             for (int query = 0; query < TokenScan.LANES; query++) {
-                int lane = TokenScan.laneOf(query);
+                int lane = FastScan.laneOf(query);
                 int sum = 0;
                 for (int group = 0; group < 2 * codeBytes; group++) {
                     int bits = (signs[group >> 1] >> ((group & 1) * TokenScan.GROUP_DIMENSIONS)) & 15;

@@ -2,7 +2,6 @@ package io.grape.vectors.kernel;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import org.agrona.BitUtil;
@@ -12,7 +11,7 @@ import org.agrona.BitUtil;
  * of 16 partial sums, and a byte shuffle performs the lookup for all rows of a block at once.
  *
  * <pre>
- * Block of R rows, where R is the SIMD width in bytes; each code has B bytes
+ * Block of R rows, where R is the SIMD width in bytes, but at most 32; each code has B bytes
  * offset         size  field    meaning
  * R b            R     byte b   dimensions 8 b to 8 b + 7 of every row, lowest bit first, in the order of {@link #laneOf}
  * R B            4 R   offsets  one float per row, see {@link Kernels#fastScan}
@@ -23,8 +22,8 @@ import org.agrona.BitUtil;
  * 16 entries are repeated, so the shuffle needs no mask for the other bits of a byte. Blocks and tables are off-heap. Stateless.
  */
 public final class FastScan {
-    /** Number of rows per block. */
-    public static final int BLOCK_ROWS = SimdSupport.VECTOR_BYTES;
+    /** Number of rows per block. A neighbor list would leave half of a larger one empty. */
+    public static final int BLOCK_ROWS = Math.min(SimdSupport.VECTOR_BYTES, 32);
 
     /** Number of dimensions per group. */
     public static final int GROUP_DIMENSIONS = 4;
@@ -36,6 +35,7 @@ public final class FastScan {
     private static final int MAX_ENTRY = 63;
 
     private static final int MAX_SUM = 0xFFFF;
+    private static final long EVERY_ENTRY = 0x0101_0101_0101_0101L;
 
     /** Layout for writing eight table entries at once, lowest byte first. */
     private static final ValueLayout.OfLong ENTRIES =
@@ -56,7 +56,7 @@ public final class FastScan {
         return BLOCK_ROWS * (codeBytes(dimension) + 2 * Float.BYTES);
     }
 
-    /** Returns the size of a lookup table. */
+    /** Returns the size of a lookup table, which must start as zeros. */
     public static int tableBytes(int dimension) {
         return BLOCK_ROWS * 2 * codeBytes(dimension);
     }
@@ -85,62 +85,47 @@ public final class FastScan {
     }
 
     /**
-     * Builds a query's lookup table, such that {@code step * sum + offset} approximates the sum of the query values
-     * at a code's set bits.
+     * Builds a query's lookup table, such that {@code 2 * step * sum + shift} is the product of a code's signs with the query, once
+     * that is rounded to multiples of the step.
      *
-     * @param result receives the step at index 0 and the offset at index 1
+     * @param query has a multiple of four elements
+     * @param result receives the step at index 0 and the shift at index 1
      */
     @HotPath
-    public static void writeTable(float[] query, MemorySegment table, float[] result) {
-        float range = 0;
-        float offset = 0;
-        for (int first = 0; first < query.length; first += GROUP_DIMENSIONS) {
-            float sum = 0;
-            float absSum = 0;
-            for (int i = 0; i < GROUP_DIMENSIONS; i++) {
-                float component = scaledValue(query, first + i, 1);
-                sum += component;
-                absSum += Math.abs(component);
-            }
-            // Add the sum of the negative values.
-            offset += (sum - absSum) / 2;
-            range = Math.max(range, absSum);
+    public static void writeTable(float[] query, long table, float[] result) {
+        float range = Float.MIN_NORMAL;
+        for (int i = 0; i + 3 < query.length; i += GROUP_DIMENSIONS) {
+            float sum = Math.abs(query[i]) + Math.abs(query[i + 1]) + Math.abs(query[i + 2]) + Math.abs(query[i + 3]);
+            range = sum > range ? sum : range;
         }
-        int groups = 2 * codeBytes(query.length);
-        int maxEntry = Math.min(MAX_ENTRY, MAX_SUM / groups);
-        float inverseStep = range > 0 ? maxEntry / range : 0;
-        for (int group = 0; group < groups; group++) {
-            writeGroup(query, group, inverseStep, table);
+        // Rounding adds up to half a step for each dimension of a group.
+        int steps = Math.min(MAX_ENTRY, MAX_SUM / (2 * codeBytes(query.length))) - GROUP_DIMENSIONS / 2;
+        float step = Math.max(Float.MIN_NORMAL, range / steps);
+        int magnitudes = 0;
+        for (int i = 0; i + 3 < query.length; i += GROUP_DIMENSIONS) {
+            magnitudes += writeGroup(query, i, 1 / step, table + (long) (i / GROUP_DIMENSIONS) * BLOCK_ROWS);
         }
-        result[0] = range / maxEntry;
-        result[1] = offset;
+        result[0] = step;
+        result[1] = -step * magnitudes;
     }
 
+    /** Computes eight entries in each multiplication, and returns the sum of the rounded magnitudes. */
     @HotPath
-    private static void writeGroup(float[] query, int group, float inverseStep, MemorySegment table) {
-        int first = group * GROUP_DIMENSIONS;
-        float a = scaledValue(query, first, inverseStep);
-        float b = scaledValue(query, first + 1, inverseStep);
-        float c = scaledValue(query, first + 2, inverseStep);
-        float d = scaledValue(query, first + 3, inverseStep);
-        // Subtract the group's minimum sum so that no entry is negative, and add 0.5 for rounding.
-        float base = (Math.abs(a) + Math.abs(b) + Math.abs(c) + Math.abs(d) - (a + b + c + d) + 1) / 2;
-        long lower = packEntries(base, a, b) | packEntries(base + c, a, b) << Integer.SIZE;
-        long upper = packEntries(base + d, a, b) | packEntries(base + c + d, a, b) << Integer.SIZE;
+    private static int writeGroup(float[] query, int first, float inverseStep, long entries) {
+        int a = (int) Math.rint(query[first] * inverseStep);
+        int b = (int) Math.rint(query[first + 1] * inverseStep);
+        int c = (int) Math.rint(query[first + 2] * inverseStep);
+        int d = (int) Math.rint(query[first + 3] * inverseStep);
+        int magnitudes = Math.abs(a) + Math.abs(b) + Math.abs(c) + Math.abs(d);
+        // Less the sum of the negative values, no entry is negative.
+        long lower = ((magnitudes - a - b - c - d) >> 1) * EVERY_ENTRY
+                + a * 0x0100_0100_0100_0100L
+                + b * 0x0101_0000_0101_0000L
+                + c * 0x0101_0101_0000_0000L;
         for (int copy = 0; copy < BLOCK_ROWS; copy += 2 * Long.BYTES) {
-            table.set(ENTRIES, (long) group * BLOCK_ROWS + copy, lower);
-            table.set(ENTRIES, (long) group * BLOCK_ROWS + copy + Long.BYTES, upper);
+            AddressSpace.ALL.set(ENTRIES, AddressSpace.bounded(entries) + copy, lower);
+            AddressSpace.ALL.set(ENTRIES, AddressSpace.bounded(entries) + copy + Long.BYTES, lower + d * EVERY_ENTRY);
         }
-    }
-
-    @HotPath
-    private static float scaledValue(float[] query, int component, float inverseStep) {
-        return component < query.length ? query[component] * inverseStep : 0;
-    }
-
-    /** Packs the entries for the four subsets of {@code a} and {@code b}, one per byte. */
-    @HotPath
-    private static long packEntries(float base, float a, float b) {
-        return (long) base | (long) (base + a) << 8 | (long) (base + b) << 16 | (long) (base + a + b) << 24;
+        return magnitudes;
     }
 }

@@ -139,7 +139,7 @@ final class KernelProbe {
                     simd.invokeExact(floats, shape, (VECTOR_BYTES / Float.BYTES) << (shape % 3));
                 }),
                 new Candidate(Kernel.FAST_SCAN, (simd, shape) -> {
-                    long _ = (long) simd.invokeExact(zeros, zeros, FastScan.CODE_ALIGNMENT * (1 + shape), 1f, 1f, 1f);
+                    int _ = (int) simd.invokeExact(zeros, zeros, FastScan.CODE_ALIGNMENT * (1 + shape), 1f, 1f, 1f);
                 }),
                 new Candidate(Kernel.MAX_SIM, (simd, shape) -> {
                     simd.invokeExact(shape % 3, zeros, zeros, 1 + shape / 3 * 5, 1 + shape % 4, maxima[shape % 2]);

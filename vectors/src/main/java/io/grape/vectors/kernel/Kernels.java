@@ -212,9 +212,9 @@ public final class Kernels {
      * @return a bit for each row, set if its factor is positive and {@code offset - factor * (sum * scale + shift)} exceeds the limit
      */
     @HotPath
-    public static long fastScan(long table, long block, int codeBytes, float scale, float shift, float limit) {
+    public static int fastScan(long table, long block, int codeBytes, float scale, float shift, float limit) {
         try {
-            return (long) Kernel.FAST_SCAN.selected().invokeExact(table, block, codeBytes, scale, shift, limit);
+            return (int) Kernel.FAST_SCAN.selected().invokeExact(table, block, codeBytes, scale, shift, limit);
         } catch (Throwable e) {
             throw unchecked(e);
         }

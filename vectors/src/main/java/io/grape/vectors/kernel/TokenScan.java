@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * Scores one binary code against a block of query tokens, each of which has a byte lane. Four bits of the code select a SIMD vector
+ * Scores one binary code against a block of query tokens, each of which has a byte lane, in the order of {@link FastScan#laneOf}. Four bits of the code select a SIMD vector
  * of partial sums from a table, so unlike {@link FastScan}, it needs no shuffle.
  *
  * <pre>
@@ -24,7 +24,7 @@ import java.util.List;
  */
 public final class TokenScan {
     /** Number of query tokens in a block. Typical queries would leave half of a wider one empty. */
-    public static final int LANES = Math.min(SimdSupport.VECTOR_BYTES, 32);
+    public static final int LANES = FastScan.BLOCK_ROWS;
 
     /** Number of dimensions that are summed in bytes. */
     public static final int CHUNK_DIMENSIONS = 128;
@@ -93,15 +93,9 @@ public final class TokenScan {
                 for (int i = 0; i < GROUP_DIMENSIONS; i++) {
                     sum += (2 * (entry >> i & 1) - 1) * token[entry / GROUP_ENTRIES * GROUP_DIMENSIONS + i];
                 }
-                table[entry * LANES + laneOf(q)] = (byte) Math.round(sum / step);
+                table[entry * LANES + FastScan.laneOf(q)] = (byte) Math.round(sum / step);
             }
         }
         return arena.allocate(table.length, LANES).copyFrom(MemorySegment.ofArray(table));
-    }
-
-    /** Returns the byte lane of a query token. Widening a SIMD vector in place then yields four runs of consecutive tokens. */
-    static int laneOf(int token) {
-        int quarter = LANES / Integer.BYTES;
-        return token % quarter * Integer.BYTES + token / quarter;
     }
 }

@@ -85,7 +85,9 @@ public final class Calibration {
     @HotPath
     double effort(double wantedRecall) {
         boolean isCautious = hasDrifted || isOnTrial || wantedRecall > target;
-        return isCautious ? Math.max(effort, Math.clamp(HARD_MISS / (1 - wantedRecall), 1, MAX_CAUTIOUS_EFFORT)) : effort;
+        return isCautious
+                ? Math.max(effort, Math.clamp(HARD_MISS / (1 - wantedRecall), 1, MAX_CAUTIOUS_EFFORT))
+                : effort;
     }
 
     /** Records the score of one of a search's results. */

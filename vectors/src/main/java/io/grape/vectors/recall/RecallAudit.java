@@ -1,7 +1,7 @@
 package io.grape.vectors.recall;
 
-import io.grape.vectors.search.Hits;
 import io.grape.platform.HotPath;
+import io.grape.vectors.search.Hits;
 import io.grape.vectors.search.RowFilter;
 import io.grape.vectors.search.SearchParameters;
 import java.util.Arrays;
@@ -66,7 +66,8 @@ public final class RecallAudit {
      * @param defaultEf its {@code ef} at an effort of 1
      */
     @HotPath
-    public void offer(DirectBuffer query, int offset, int length, int k, int defaultEf, SearchParameters parameters, Hits hits) {
+    public void offer(
+            DirectBuffer query, int offset, int length, int k, int defaultEf, SearchParameters parameters, Hits hits) {
         RowFilter filter = parameters.filter();
         boolean isCalibrated = parameters.recallTarget() != SearchParameters.NO_TARGET
                 && parameters.ef() == SearchParameters.DEFAULT_EF

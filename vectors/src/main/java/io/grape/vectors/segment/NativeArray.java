@@ -19,6 +19,9 @@ public final class NativeArray {
     private static final int CACHE_LINE_BYTES = 64;
     private static final long MAX_PAGE_BYTES = 1 << 16;
 
+    /** Scattered reads of a larger chunk would miss the TLB. */
+    private static final long MIN_HUGE_CHUNK_BYTES = 1 << 23;
+
     private final int width;
 
     /** Addresses of the chunks, or 0. Each is twice as long as the previous one, and is allocated after it. */
@@ -37,8 +40,11 @@ public final class NativeArray {
         int last = chunkOf(entries - 1);
         for (int chunk = 0; chunk <= last && chunks.get(last) == 0; chunk++) {
             if (chunks.get(chunk) == 0) {
-                long address =
-                        NativeMemory.allocateZeroed((((long) width * FIRST_CHUNK_ENTRIES) << chunk) + CACHE_LINE_BYTES);
+                long bytes = (((long) width * FIRST_CHUNK_ENTRIES) << chunk) + CACHE_LINE_BYTES;
+                long address = NativeMemory.allocateZeroed(bytes);
+                if (bytes >= MIN_HUGE_CHUNK_BYTES) {
+                    NativeMemory.advise(address, bytes, NativeMemory.Advice.HUGE_PAGES);
+                }
                 if (!chunks.compareAndSet(chunk, 0, address)) {
                     NativeMemory.free(address);
                 }

@@ -43,7 +43,7 @@ class NodeFilesTest {
 
     @Test
     void openGraphsShareThePreloadBudget(@TempDir Path other) {
-        PreloadBudget memory = new PreloadBudget(1_500 * 192);
+        GraphMemory memory = new GraphMemory(1_500 * 192);
         try (NodeFiles first = nodeFiles(directory);
                 NodeFiles second = nodeFiles(other)) {
             first.allocate(0, 0);

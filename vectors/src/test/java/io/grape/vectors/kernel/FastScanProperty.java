@@ -11,7 +11,8 @@ import java.util.Random;
 /** Checks that the integer SIMD kernel matches the scalar reference exactly. */
 class FastScanProperty {
     @SeededTest(cases = 60)
-    void simdMatchesScalarAndRulesOutRowsByTheirSums(@Range(min = 1, max = 6000) int dimension, long seed) {
+    void simdMatchesScalarAndRulesOutRowsByTheirSums(@Range(min = 1, max = 1500) int groups, long seed) {
+        int dimension = 4 * groups;
         Random random = new Random(seed);
         float[] query = new float[dimension];
         for (int i = 0; i < dimension; i++) {
@@ -21,11 +22,11 @@ class FastScanProperty {
             MemorySegment table = arena.allocate(FastScan.tableBytes(dimension), 64);
             long block = arena.allocate(FastScan.blockBytes(dimension), 64).address();
             float[] scale = new float[2];
-            FastScan.writeTable(query, table, scale);
+            FastScan.writeTable(query, table.address(), scale);
             byte[] code = new byte[FastScan.codeBytes(dimension)];
-            // Each of the two groups of a byte contributes a rounding error of at most half a step.
-            float maxError = scale[0] * code.length + 0.01f;
-            long expected = 0;
+            // Each dimension contributes a rounding error of at most half a step.
+            float maxError = scale[0] * dimension / 2 + 0.01f;
+            int expected = 0;
             for (int row = 0; row < FastScan.BLOCK_ROWS; row++) {
                 random.nextBytes(code);
                 float sum = 0;
@@ -34,15 +35,15 @@ class FastScanProperty {
                     if (row == 0) {
                         code[i / 8] = (byte) (code[i / 8] & ~(1 << i % 8) | (query[i] > 0 ? 1 : 0) << i % 8);
                     }
-                    sum += (code[i / 8] >> i % 8 & 1) * query[i];
+                    sum += (2 * (code[i / 8] >> i % 8 & 1) - 1) * query[i];
                 }
                 int factor = row == 0 ? 1 : random.nextInt(4);
                 boolean isFar = row % 2 == 0 ? random.nextBoolean() : random.nextInt(4) > 0;
                 FastScan.writeRow(block, row, code, 5 + factor * sum + (isFar ? 3 : -3) * maxError, factor);
-                expected |= (isFar && factor > 0 ? 1L : 0) << row;
+                expected |= (isFar && factor > 0 ? 1 : 0) << row;
             }
-            long ruledOut = ForcedKernels.identical(
-                    () -> Kernels.fastScan(table.address(), block, code.length, scale[0], scale[1], 5));
+            int ruledOut = ForcedKernels.identical(
+                    () -> Kernels.fastScan(table.address(), block, code.length, 2 * scale[0], scale[1], 5));
             assertThat(ruledOut).isEqualTo(expected);
         }
     }

@@ -153,9 +153,13 @@ public final class GrapeIndex implements Index {
         view = store.newView();
     }
 
-    /** Audits each query twice at the first target, and then just enough of them for the calibration to follow a new one. */
+    /**
+     * Builds what earlier searches have asked for. Also audits each query twice at the first target, and then just enough of them for
+     * the calibration to follow a new one.
+     */
     @Override
     public void prepare(float[][] queries, int ef) {
+        drain(requireNonNull(indexer));
         if (!hasTarget || parameters.recallTarget() == ef / THOUSAND) {
             return;
         }

@@ -1,0 +1,34 @@
+package io.grape.vectors.graph;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+
+/** Limits the total size of something that all graphs of the process keep in memory. Thread-safe. */
+final class GraphMemory {
+    /** The memory of the machine or container. */
+    private static final long TOTAL_BYTES =
+            ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize();
+
+    /** For preloaded graphs, so that loading one does not evict another. The heap may take the rest. */
+    static final GraphMemory PRELOAD = new GraphMemory(TOTAL_BYTES / 4 * 3);
+
+    /** For {@link NeighborBlocks}, which the kernel cannot evict. */
+    static final GraphMemory NEIGHBOR_BLOCKS = new GraphMemory(TOTAL_BYTES / 16);
+
+    private long freeBytes;
+
+    GraphMemory(long bytes) {
+        this.freeBytes = bytes;
+    }
+
+    /** Reserves as many of the bytes as are free, and returns their number. */
+    synchronized long reserveUpTo(long bytes) {
+        long reserved = Math.min(bytes, freeBytes);
+        freeBytes -= reserved;
+        return reserved;
+    }
+
+    synchronized void release(long bytes) {
+        freeBytes += bytes;
+    }
+}
