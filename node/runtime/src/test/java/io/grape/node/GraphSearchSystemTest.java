@@ -45,6 +45,9 @@ class GraphSearchSystemTest {
     private static final int BATCH = 250;
     private static final int K = 10;
 
+    /** Until audits have confirmed an ef, searches use this multiple of the default. */
+    private static final int CAUTION = 2;
+
     @TempDir
     private Path directory;
 
@@ -98,8 +101,8 @@ class GraphSearchSystemTest {
                     .toList());
             QueryRequest compact = QueryRequest.nearest(vector(-1));
             Wait.until("the graphs", () -> !efs(points, compact).contains(0));
-            assertThat(efs(points, compact)).containsExactly(91, 91);
-            assertThat(efs(points, compact.filter(Filter.all()))).containsExactly(91, 91);
+            assertThat(efs(points, compact)).containsExactly(CAUTION * 91, CAUTION * 91);
+            assertThat(efs(points, compact.filter(Filter.all()))).containsExactly(CAUTION * 91, CAUTION * 91);
             assertThat(efs(points, compact.ef(100))).containsExactly(100, 100);
             points.setDefaultEf(110);
             assertThat(efs(points, compact)).containsExactly(110, 110);
@@ -181,7 +184,7 @@ class GraphSearchSystemTest {
                     client.collection(points).query(QueryRequest.nearest(vector).limit(K));
             assertThat(exact.exact()).isTrue();
             assertThat(approximate.exact()).isFalse();
-            assertThat(approximate.plans().getFirst().plan().ef()).isEqualTo(128);
+            assertThat(approximate.plans().getFirst().plan().ef()).isEqualTo(CAUTION * 128);
             Set<Hit> expected = new HashSet<>(exact.hits());
             matches +=
                     (int) approximate.hits().stream().filter(expected::contains).count();
