@@ -45,7 +45,10 @@ class GraphSearchSystemTest {
     private static final int BATCH = 250;
     private static final int K = 10;
 
-    /** Until audits have confirmed an ef, searches use this multiple of the default. */
+    /**
+     * Searches use this multiple of the default ef until 32 audits have confirmed one. The tests poll with their own
+     * ef, which is not audited, so they stay below that number.
+     */
     private static final int CAUTION = 2;
 
     @TempDir
@@ -100,7 +103,7 @@ class GraphSearchSystemTest {
                     .mapToObj(id -> Point.of(id, vector(id)))
                     .toList());
             QueryRequest compact = QueryRequest.nearest(vector(-1));
-            Wait.until("the graphs", () -> !efs(points, compact).contains(0));
+            Wait.until("the graphs", () -> !efs(points, compact.ef(100)).contains(0));
             assertThat(efs(points, compact)).containsExactly(CAUTION * 91, CAUTION * 91);
             assertThat(efs(points, compact.filter(Filter.all()))).containsExactly(CAUTION * 91, CAUTION * 91);
             assertThat(efs(points, compact.ef(100))).containsExactly(100, 100);
@@ -169,7 +172,7 @@ class GraphSearchSystemTest {
         Wait.until("the graph", () -> {
             QueryResult result = client.collection(points)
                     .withConsistency(Consistency.LOCAL)
-                    .query(QueryRequest.nearest(vector(POINTS - 1)).limit(1));
+                    .query(QueryRequest.nearest(vector(POINTS - 1)).limit(1).ef(128));
             return !result.exact() && result.plans().getFirst().plan().scanned() == 0;
         });
     }
