@@ -169,12 +169,7 @@ final class NeighborBlocks implements AutoCloseable {
         long grantedBytes = budget.reserveUpTo(neededBytes);
         reservedBytes += grantedBytes;
         if (grantedBytes < neededBytes) {
-            // A search that still reads them sees empty lists, which match no slot.
-            searches.set(0);
-            staleNodes = 0;
-            coveredNodes = 0;
-            blocks.discardBelow(first);
-            close();
+            giveUp(first);
             return 1;
         }
         int end = Math.min(indexed, first + NEW_NODES_PER_STEP);
@@ -184,6 +179,20 @@ final class NeighborBlocks implements AutoCloseable {
         }
         coveredNodes = end;
         return 1;
+    }
+
+    private void giveUp(int covered) {
+        searches.set(0);
+        staleNodes = 0;
+        coveredNodes = 0;
+        if (covered > 0) {
+            // Only whole pages are discarded, so a list could outlive its codes. An empty list matches no slot.
+            for (int node = -ENTRY_LISTS; node < covered; node++) {
+                ALL.asSlice(copyAddress(node), NodeLayout.NEIGHBOR_LIST_BYTES).fill((byte) 0);
+            }
+            blocks.discardBelow(covered + ENTRY_LISTS);
+        }
+        close();
     }
 
     @HotPath
