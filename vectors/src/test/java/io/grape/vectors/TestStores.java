@@ -101,7 +101,8 @@ public final class TestStores {
         return graphs(store).mapToLong(VectorGraph::nodeCount).sum();
     }
 
-    private static Stream<VectorGraph> graphs(PointStore store) {
+    /** Returns the graphs of the store's columns. */
+    public static Stream<VectorGraph> graphs(PointStore store) {
         return store.columns().stream()
                 .map(column -> store.graph(column.id()))
                 .filter(Objects::nonNull)

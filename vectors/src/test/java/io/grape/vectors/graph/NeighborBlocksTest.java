@@ -145,6 +145,53 @@ class NeighborBlocksTest {
         assertThat(freeBytes()).isEqualTo(freeBytes);
     }
 
+    /** Memory is returned in whole pages, whose edges may fall between the list of a node and its codes. */
+    @Tag("extended")
+    @Test
+    void blocksThatReturnRuleOutWhatNewOnesDo() {
+        load(Metric.COSINE, this::latent);
+        VectorGraph graph = TestStores.graphs(store).findFirst().orElseThrow();
+        GraphMemory memory = new GraphMemory(1L << 30);
+        NeighborBlocks returned = build(new NeighborBlocks(graph, graph.nodes(), memory));
+        long taken = memory.reserveUpTo(Long.MAX_VALUE);
+        put(ROWS, ROWS + 1, this::latent);
+        drain();
+        assertThat(build(returned).coveredNodes()).isZero();
+        memory.release(taken);
+
+        assertThat(ruledOut(graph, build(returned)))
+                .hasSize(ROWS + 1 + NeighborBlocks.ENTRY_LISTS)
+                .isEqualTo(ruledOut(graph, build(new NeighborBlocks(graph, graph.nodes(), memory))));
+    }
+
+    private static NeighborBlocks build(NeighborBlocks blocks) {
+        IntStream.range(0, 1_024).forEach(_ -> blocks.onSearch());
+        while (blocks.doWork() > 0) {
+            assertThat(blocks.coveredNodes()).isNotNegative();
+        }
+        return blocks;
+    }
+
+    /** Returns the slots of each list that a threshold below all distances rules out. */
+    private static int[] ruledOut(VectorGraph graph, NeighborBlocks blocks) {
+        int[] list = new int[NodeLayout.MAX_DEGREE];
+        try (NodeScorer scorer = new NodeScorer(graph.nodes(), graph.rows(), false)) {
+            scorer.vector()[0] = 1;
+            scorer.prepare(graph.transform());
+            scorer.signs().setThreshold(0, 0);
+            return IntStream.range(-NeighborBlocks.ENTRY_LISTS, blocks.coveredNodes())
+                    .map(node -> {
+                        blocks.readList(node, list);
+                        int used = IntStream.range(0, list.length)
+                                .filter(slot -> list[slot] != 0)
+                                .map(slot -> 1 << slot)
+                                .sum();
+                        return used & blocks.ruleOut(node, scorer.signs(), list, new int[list.length]);
+                    })
+                    .toArray();
+        }
+    }
+
     private static long freeBytes() {
         long bytes = GraphMemory.NEIGHBOR_BLOCKS.reserveUpTo(Long.MAX_VALUE);
         GraphMemory.NEIGHBOR_BLOCKS.release(bytes);
