@@ -38,6 +38,9 @@ final class BeamSearch {
     /** A neighbor that its block rules out in error gets another chance, so a small margin suffices. */
     private static final float BLOCK_STANDARD_ERRORS = 1.4f;
 
+    /** The most nodes that are expanded together by their blocks. */
+    private static final int MAX_GROUP = 4;
+
     private static final int MIN_SAMPLES_PER_EF = 16;
     private static final int MAX_SAMPLES_PER_EF = 64;
 
@@ -56,7 +59,8 @@ final class BeamSearch {
     private final float[] groupDistances = new float[EntryGroups.GROUP_COUNT];
     private final int[] slots = new int[MAX_DEGREE];
     private final int[] blockSlots = new int[MAX_DEGREE];
-    private final long[] skippedLists = new long[MAX_DEGREE];
+    private final int[] group = new int[MAX_GROUP];
+    private final long[] addresses = new long[MAX_DEGREE];
     private final int[] candidates = new int[MAX_DEGREE];
     private final float[] distances = new float[MAX_DEGREE + 1];
     private int candidateCount;
@@ -192,28 +196,46 @@ final class BeamSearch {
     /**
      * Offers only the neighbors that may soon be expanded, because most of the others would leave the beam again. They stay
      * unvisited, and those that belong in it are in later lists too.
+     *
+     * <p>The farther down the beam, the less an expansion changes which node is next. The next few are therefore expanded with it,
+     * so that their cache misses overlap.
      */
     @HotPath
     private void expandByBlocks(int position) {
-        int node = beam.node(position);
-        prefetchSink = graph.neighborBlocks().prefetch(node);
-        graph.neighborBlocks().readList(node, slots);
+        int limit = Math.min(MAX_GROUP, 1 + Math.ceilDiv(position, MAX_GROUP));
+        int count = 1;
+        group[0] = beam.node(position);
+        while (count < limit) {
+            int next = beam.firstUnexpanded();
+            if (isFinishedAt(next) || beam.node(next) >= nodesWithBlocks) {
+                break;
+            }
+            beam.markExpanded(next);
+            group[count++] = beam.node(next);
+        }
+        prefetchSink = graph.neighborBlocks().prefetch(group, count, addresses);
         int rank = anchorRank + 2 * position;
-        offerSlots(node, rank < beam.count() ? beam.distance(rank) : beam.threshold());
+        float threshold = rank < beam.count() ? beam.distance(rank) : beam.threshold();
+        for (int i = 0; i < count; i++) {
+            addByBlocks(group[i], threshold);
+        }
+        offerCandidates(beam.threshold(), Float.POSITIVE_INFINITY);
     }
 
-    /** Offers the nodes in {@link #slots} that the blocks of their list cannot rule out. */
+    /** Adds the nodes of a list that its blocks cannot rule out to the candidates. */
     @HotPath
-    private void offerSlots(int list, float threshold) {
+    private void addByBlocks(int list, float threshold) {
         scorer.signs().setThreshold(threshold, BLOCK_STANDARD_ERRORS);
+        graph.neighborBlocks().readList(list, slots);
+        int kept = ~graph.neighborBlocks().ruleOut(list, scorer.signs(), slots, blockSlots);
+        if (candidateCount + Integer.bitCount(kept) > MAX_DEGREE) {
+            offerCandidates(beam.threshold(), Float.POSITIVE_INFINITY);
+        }
         ensureVisitedCapacity();
-        candidateCount = 0;
-        int ruledOut = graph.neighborBlocks().ruleOut(list, scorer.signs(), slots, blockSlots);
-        for (int kept = ~ruledOut; kept != 0; kept &= kept - 1) {
+        for (; kept != 0; kept &= kept - 1) {
             addNeighbor(NodeFiles.neighborOf(slots[Integer.numberOfTrailingZeros(kept)]));
         }
         scoredCount++;
-        offerCandidates(beam.threshold(), Float.POSITIVE_INFINITY);
     }
 
     /** Tests the termination condition, ignoring differences within the quantization error. */
@@ -289,14 +311,14 @@ final class BeamSearch {
             int skipped = 0;
             for (int slot : slots) {
                 if (isInBounds(NodeFiles.neighborOf(slot)) && !contains(matches, NodeFiles.neighborOf(slot))) {
-                    skippedLists[skipped++] = nodes.linksAddress(NodeFiles.neighborOf(slot));
+                    addresses[skipped++] = nodes.linksAddress(NodeFiles.neighborOf(slot));
                 }
             }
             edges += found + skipped;
             matchingEdges += found;
-            prefetchSink = AddressSpace.prefetch(skippedLists, skipped, 0, NodeLayout.NEIGHBOR_LIST_BYTES);
+            prefetchSink = AddressSpace.prefetch(addresses, skipped, 0, NodeLayout.NEIGHBOR_LIST_BYTES);
             for (int i = 0; i < skipped && found < FILTERED_DEGREE; i++) {
-                found += addMatchingNeighbors(skippedLists[i], matches);
+                found += addMatchingNeighbors(addresses[i], matches);
             }
             offerCandidates(beam.threshold());
         }
@@ -354,8 +376,8 @@ final class BeamSearch {
         }
         offerCandidates(Float.POSITIVE_INFINITY);
         for (int list = -1; list >= -NeighborBlocks.ENTRY_LISTS; list--) {
-            graph.neighborBlocks().readList(list, slots);
-            offerSlots(list, beam.count() > 0 ? beam.distance(0) : Float.POSITIVE_INFINITY);
+            addByBlocks(list, beam.count() > 0 ? beam.distance(0) : Float.POSITIVE_INFINITY);
+            offerCandidates(beam.threshold(), Float.POSITIVE_INFINITY);
         }
     }
 

@@ -83,16 +83,16 @@ final class NeighborBlocks implements AutoCloseable {
         return coveredNodes;
     }
 
-    /** Starts loading a covered node's list and blocks, and returns a value that the caller must store. */
+    /** Loads the lists and blocks of some covered nodes, and returns a value that the caller must store. */
     @HotPath
-    long prefetch(int node) {
-        long copy = AddressSpace.bounded(copyAddress(node));
-        long links = AddressSpace.bounded(nodes.linksAddress(node));
-        long sum = ALL.get(NodeFiles.INT, links) + (long) ALL.get(NodeFiles.INT, links + NodeLayout.CACHE_LINE_BYTES);
-        for (int offset = 0; offset < nodeBytes; offset += NodeLayout.CACHE_LINE_BYTES) {
-            sum += ALL.get(ValueLayout.JAVA_BYTE, copy + offset);
+    long prefetch(int[] group, int count, long[] scratch) {
+        long sum = 0;
+        for (int i = 0; i < count; i++) {
+            long links = AddressSpace.bounded(nodes.linksAddress(group[i]));
+            sum += ALL.get(NodeFiles.INT, links) + (long) ALL.get(NodeFiles.INT, links + NodeLayout.CACHE_LINE_BYTES);
+            scratch[i] = copyAddress(group[i]);
         }
-        return sum;
+        return sum + AddressSpace.prefetch(scratch, count, 0, nodeBytes);
     }
 
     /**
