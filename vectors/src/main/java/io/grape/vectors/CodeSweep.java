@@ -3,7 +3,7 @@ package io.grape.vectors;
 import io.grape.platform.HotPath;
 import io.grape.vectors.graph.GraphSearcher;
 import io.grape.vectors.graph.SignBlocks;
-import io.grape.vectors.kernel.FastScan;
+import io.grape.vectors.kernel.SliceScan;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,16 +11,17 @@ import org.jspecify.annotations.Nullable;
  * vectors. The first two can err, though rarely, so the results are not exact. Not thread-safe.
  */
 final class CodeSweep {
-    private static final int BLOCK_ROWS = FastScan.BLOCK_ROWS;
+    private static final int BLOCK_ROWS = SliceScan.BLOCK_ROWS;
 
     /** Number of rows from which {@link #survivingShare} extrapolates. */
-    private static final int PROBED_ROWS = 512;
+    private static final int PROBED_ROWS = 8 * BLOCK_ROWS;
 
     private final SignBlocks blocks;
     private final GraphSearcher searcher;
     private final RowScanner scanner;
     private final int blockBytes;
-    private final int[] batch = new int[RowScanner.BATCH_ROWS + BLOCK_ROWS];
+    private final int[] batch = new int[RowScanner.BATCH_ROWS + Long.SIZE];
+    private final long[] ruledOut = new long[SliceScan.WORDS];
     private int indexedRows;
     private int encodedRows;
     private int blocksFrom;
@@ -30,7 +31,7 @@ final class CodeSweep {
         this.blocks = blocks;
         this.searcher = searcher;
         this.scanner = scanner;
-        this.blockBytes = FastScan.blockBytes(dimension);
+        this.blockBytes = SliceScan.blockBytes(dimension);
         blocks.expectSearches();
     }
 
@@ -59,12 +60,15 @@ final class CodeSweep {
     @HotPath
     double survivingShare(float threshold) {
         searcher.setSignThreshold(threshold);
-        int ruledOut = 0;
+        int count = 0;
         for (long row = 0; row < PROBED_ROWS; row += BLOCK_ROWS) {
-            int first = (int) (row * Math.min(indexedRows, blocksEnd) / PROBED_ROWS) & -BLOCK_ROWS;
-            ruledOut += Integer.bitCount(searcher.ruleOutBySigns(first));
+            searcher.ruleOutBySigns(
+                    (int) (row * Math.min(indexedRows, blocksEnd) / PROBED_ROWS) & -BLOCK_ROWS, ruledOut);
+            for (long word : ruledOut) {
+                count += Long.bitCount(word);
+            }
         }
-        return 1 - (double) ruledOut / PROBED_ROWS;
+        return 1 - (double) count / PROBED_ROWS;
     }
 
     /**
@@ -76,14 +80,19 @@ final class CodeSweep {
     void run(int from, int to, long @Nullable [] matches, ExactScorer out) {
         searcher.setSignThreshold(scanner.pruningThreshold(out));
         int count = 0;
-        for (long first = from & -BLOCK_ROWS; first < to; first += BLOCK_ROWS) {
-            long rows = -1L >>> (Long.SIZE - Math.min(BLOCK_ROWS, to - first)) & -1L << Math.max(0, from - first);
+        long sweptEnd = 0;
+        for (long first = from & -Long.SIZE; first < to; first += Long.SIZE) {
+            long rows = -1L >>> (Long.SIZE - Math.min(Long.SIZE, to - first)) & -1L << Math.max(0, from - first);
             if (matches != null) {
-                rows &= matches[(int) (first / Long.SIZE)] >>> first;
+                rows &= matches[(int) (first / Long.SIZE)];
             }
             if (rows != 0 && first >= blocksFrom && first < blocksEnd) {
-                rows &= ~searcher.ruleOutBySigns((int) first);
-                scanner.countSwept(blockBytes);
+                if (first >= sweptEnd) {
+                    searcher.ruleOutBySigns((int) first & -BLOCK_ROWS, ruledOut);
+                    scanner.countSwept(blockBytes);
+                    sweptEnd = (first & -BLOCK_ROWS) + BLOCK_ROWS;
+                }
+                rows &= ~ruledOut[(int) (first / Long.SIZE % SliceScan.WORDS)];
             }
             for (; rows != 0; rows &= rows - 1) {
                 batch[count++] = (int) first + Long.numberOfTrailingZeros(rows);

@@ -3,6 +3,7 @@ package io.grape.vectors;
 import io.grape.platform.HotPath;
 import io.grape.vectors.graph.GraphSearcher;
 import io.grape.vectors.graph.RowVectors;
+import io.grape.vectors.kernel.SliceScan;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.search.RowFilter;
 import io.grape.vectors.search.WorkMeter;
@@ -176,10 +177,10 @@ final class RowScanner {
         meter.charge((long) count * dimension + (long) retained * rows.strideBytes());
     }
 
-    /** Charges for a block of signs. It is about as large as a vector, and so counts as one row. */
+    /** Charges for a block of signs, which counts as the rows whose float32 vectors are as large. */
     @HotPath
     void countSwept(int blockBytes) {
-        estimatedRows++;
+        estimatedRows += SliceScan.BLOCK_ROWS / Float.SIZE;
         meter.charge(blockBytes);
     }
 

@@ -9,6 +9,7 @@ import io.grape.platform.JavaCommand;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.kernel.FastScan;
 import io.grape.vectors.kernel.Kernels;
+import io.grape.vectors.kernel.SliceScan;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import java.io.BufferedReader;
@@ -154,6 +155,8 @@ class ColdJvmTest {
             int[] ints = new int[MAX_COUNT + 1];
             float[] floats = new float[1 << 12];
             float[][] maxima = {new float[16], new float[48]};
+            SliceScan[] scans = {new SliceScan(20), new SliceScan(384), new SliceScan(1_536)};
+            long[] ruledOut = new long[SliceScan.WORDS];
             long before = THREADS.getCurrentThreadAllocatedBytes();
             for (int bytes = 64; bytes <= 8192; bytes += 64) {
                 for (int count = 0; count <= MAX_COUNT; count++) {
@@ -169,6 +172,7 @@ class ColdJvmTest {
                     int size = 1 << count % 13;
                     Kernels.hadamard(floats, floats.length - size, size);
                     Kernels.fastScan(zeros, zeros, FastScan.codeBytes(bytes), count, -1, count - 2);
+                    scans[count % scans.length].ruleOut(zeros, count, count - 2, ruledOut);
                     Kernels.maxSigns(zeros, zeros, 16 * (1 + bytes / 512), 1 + count, 1, floats);
                     Kernels.maxCentroids(zeros, zeros, 1 + count * bytes / 64);
                 }

@@ -64,6 +64,7 @@ class VectorWidthsTest {
                     .selectors(
                             selectClass("io.grape.vectors.kernel.KernelProperty"),
                             selectClass("io.grape.vectors.kernel.FastScanProperty"),
+                            selectClass("io.grape.vectors.kernel.SliceScanProperty"),
                             selectClass("io.grape.vectors.kernel.TokenScanProperty"),
                             selectClass("io.grape.vectors.graph.QuantizedScorerProperty"),
                             selectClass("io.grape.vectors.graph.ScalarFallbackProperty"),

@@ -106,12 +106,14 @@ public final class GraphSearcher implements AutoCloseable {
         scorer.signs().setThreshold(threshold, standardErrors);
     }
 
-    /** Returns a bit for each row of one of the {@link SignBlocks}, which is set if the row is almost certainly not competitive. */
+    /** Sets a bit for each row of one of the {@link SignBlocks} that is almost certainly not competitive. */
     @HotPath
-    public int ruleOutBySigns(int firstRow) {
-        int ruledOut = scorer.signs().ruleOut(graph.signs().blockAddress(firstRow));
+    public void ruleOutBySigns(int firstRow, long[] ruledOut) {
+        scorer.signs().ruleOut(graph.signs().blockAddress(firstRow), ruledOut);
         // Tested afterwards, because the block may have been discarded meanwhile.
-        return firstRow < graph.signs().from() ? 0 : ruledOut;
+        if (firstRow < graph.signs().from()) {
+            Arrays.fill(ruledOut, 0);
+        }
     }
 
     /** Makes {@link #retainWithin} and {@link #setSignThreshold} use {@link #TIE_STANDARD_ERRORS} for the rest of this query. */

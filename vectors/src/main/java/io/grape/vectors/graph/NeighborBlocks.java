@@ -5,6 +5,7 @@ import static io.grape.platform.AddressSpace.ALL;
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import io.grape.vectors.kernel.FastScan;
+import io.grape.vectors.model.Metric;
 import io.grape.vectors.segment.NativeArray;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -217,13 +218,10 @@ final class NeighborBlocks implements AutoCloseable {
         NodeLayout layout = nodes.layout();
         long code = nodes.codeAddress(nodes.baseAddressesAcquire(), neighbor);
         MemorySegment.copy(ALL, ValueLayout.JAVA_BYTE, code, signs, 0, signs.length);
-        SignBlocks.writeRow(
-                block,
-                row,
-                signs,
-                ALL.get(NodeFiles.FLOAT, code + layout.normOffset()),
-                ALL.get(NodeFiles.FLOAT, code + layout.binaryFactorOffset()),
-                graph.rows().metric());
+        float norm = ALL.get(NodeFiles.FLOAT, code + layout.normOffset());
+        float f = ALL.get(NodeFiles.FLOAT, code + layout.binaryFactorOffset());
+        Metric metric = graph.rows().metric();
+        FastScan.writeRow(block, row, signs, SignBlocks.offset(norm, metric), SignBlocks.factor(norm, f, metric));
     }
 
     /** Returns the memory to the budget. The node files free it. */

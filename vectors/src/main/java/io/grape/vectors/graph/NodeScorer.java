@@ -38,7 +38,7 @@ final class NodeScorer implements AutoCloseable {
         this.codes = new QuantizedScorer(nodes, arena, innerProduct);
         this.query = arena.allocate(space.floatBytes(), NodeLayout.CACHE_LINE_BYTES);
         this.vector = new float[nodes.layout().paddedDimension()];
-        this.signs = new SignScorer(vector, arena, innerProduct);
+        this.signs = new SignScorer(vector, codes, arena, innerProduct);
     }
 
     /** Returns the query buffer. Fill it with the zero-padded vector, then call {@link #prepare}. */
@@ -52,7 +52,7 @@ final class NodeScorer implements AutoCloseable {
         MemorySegment.copy(vector, 0, query, NodeFiles.FLOAT, 0, vector.length);
         transform.apply(vector);
         codes.prepare(vector);
-        signs.prepare(codes.querySquaredNorm());
+        signs.prepare();
     }
 
     boolean isInnerProduct() {

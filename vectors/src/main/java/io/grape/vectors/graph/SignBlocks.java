@@ -2,8 +2,8 @@ package io.grape.vectors.graph;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import io.grape.vectors.kernel.FastScan;
 import io.grape.vectors.kernel.Kernels;
+import io.grape.vectors.kernel.SliceScan;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.segment.NativeArray;
 import java.lang.foreign.MemorySegment;
@@ -12,7 +12,7 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The signs of the 4-bit codes of a range of rows, in {@link FastScan} blocks for a {@link SignScorer}.
+ * The signs of the 4-bit codes of a range of rows, in {@link SliceScan} blocks for a {@link SignScorer}.
  *
  * <p>A code stands for a vector c with the signs s. Then {@code f <q, s>} with {@code f = |c|^2 / <c, s>} estimates {@code <q, c>}
  * (RaBitQ; Gao and Long, SIGMOD 2024). A row's distance, less {@code |q|^2}, or its negated inner product is therefore about {@code
@@ -31,7 +31,7 @@ public final class SignBlocks {
     /** Number of rows that are indexed before the memory of their blocks is freed. */
     private static final int TRIM_INTERVAL_ROWS = 1 << 12;
 
-    private static final int BLOCK_ROWS = FastScan.BLOCK_ROWS;
+    private static final int BLOCK_ROWS = SliceScan.BLOCK_ROWS;
     private static final ValueLayout.OfShort WORD = ValueLayout.JAVA_SHORT.withOrder(ByteOrder.LITTLE_ENDIAN);
 
     private final VectorGraph graph;
@@ -52,10 +52,10 @@ public final class SignBlocks {
         this.graph = graph;
         this.nodes = nodes;
         this.rows = rows;
-        this.blocks = nodes.newArray(FastScan.blockBytes(layout.paddedDimension()));
+        this.blocks = nodes.newArray(SliceScan.blockBytes(layout.paddedDimension()));
         this.isUseful = canEstimate(rows, layout);
         this.words = new short[layout.words()];
-        this.signs = new byte[FastScan.codeBytes(layout.paddedDimension())];
+        this.signs = new byte[layout.paddedDimension()];
     }
 
     /** Returns whether blocks of signs can estimate the distances of a graph, and are faster than its other codes. */
@@ -83,7 +83,10 @@ public final class SignBlocks {
         return from;
     }
 
-    /** Returns the end of the rows that have a block. All earlier rows have a 4-bit code, unless they were deleted by then. */
+    /**
+     * Returns the end of the rows that have a block, which is a multiple of 64. The rest of the last block may be changing. All earlier
+     * rows have a 4-bit code, unless they were deleted by then.
+     */
     @HotPath
     public int end() {
         return end;
@@ -94,7 +97,7 @@ public final class SignBlocks {
         return blocks.address(row / BLOCK_ROWS);
     }
 
-    /** Covers more rows if any are wanted, and returns the number of blocks that it wrote. */
+    /** Covers more rows if any are wanted, and returns the work count. */
     public int doWork() {
         int indexed = graph.indexedAcquire();
         // The verification of a reopened graph may still replace codes.
@@ -118,7 +121,7 @@ public final class SignBlocks {
         if (!coversAll && !isBacklogLong) {
             return 0;
         }
-        int to = (int) Math.min(isBacklogLong ? rowCount : indexed, (long) end + ROWS_PER_STEP) & -BLOCK_ROWS;
+        int to = (int) Math.min(isBacklogLong ? rowCount : indexed, (long) end + ROWS_PER_STEP) & -Long.SIZE;
         if (to <= end || (to > indexed && !encode(Math.max(indexed, end), to))) {
             return 0;
         }
@@ -135,11 +138,11 @@ public final class SignBlocks {
     }
 
     private int writeBlocks(int first, int to) {
-        blocks.ensureCapacity(to / BLOCK_ROWS);
+        blocks.ensureCapacity(Math.ceilDiv(to, BLOCK_ROWS));
         for (int row = first; row < to; row++) {
             writeRow(row);
         }
-        return (to - first) / BLOCK_ROWS;
+        return (to - first) / Long.SIZE;
     }
 
     @HotPath
@@ -150,30 +153,35 @@ public final class SignBlocks {
         // Twice the distance of a level from the zero point is an odd integer.
         int sum = 0;
         int squares = 0;
-        int bits = 0;
         for (int nibble = 0, i = 0; nibble < 4; nibble++) {
             for (int word = 0; word < words.length; word++, i++) {
                 int level = words[word] >> (4 * nibble) & (RaBitQEncoder.LEVELS - 1);
                 int doubled = 2 * level - (RaBitQEncoder.LEVELS - 1);
                 sum += Math.abs(doubled);
                 squares += doubled * doubled;
-                bits = ((i & 7) == 0 ? 0 : bits) | (level >> 3) << (i & 7);
-                signs[i >> 3] = (byte) bits;
+                signs[i] = (byte) (level >> 3);
             }
         }
         float norm = AddressSpace.ALL.get(NodeFiles.FLOAT, code + layout.normOffset());
         float factor = AddressSpace.ALL.get(NodeFiles.FLOAT, code + layout.factorOffset()) * squares / (2 * sum);
-        writeRow(blockAddress(row), row % BLOCK_ROWS, signs, norm, factor, rows.metric());
+        Metric metric = rows.metric();
+        SliceScan.writeRow(
+                blockAddress(row), row % BLOCK_ROWS, signs, offset(norm, metric), factor(norm, factor, metric));
     }
 
-    /** Writes a row of any block, given the squared norm and the factor f of its signs. */
+    /** Returns the offset of a row in any block, given its squared norm. */
     @HotPath
-    static void writeRow(long block, int row, byte[] signs, float norm, float factor, Metric metric) {
-        if (metric == Metric.DOT) {
-            // The original vector is the inverted one divided by its squared norm.
-            FastScan.writeRow(block, row, signs, 0, norm > 0 ? factor / norm : 0);
-        } else {
-            FastScan.writeRow(block, row, signs, norm, 2 * factor);
+    static float offset(float norm, Metric metric) {
+        return metric == Metric.DOT ? 0 : norm;
+    }
+
+    /** Returns the factor of a row in any block, given its squared norm and the f of its signs. */
+    @HotPath
+    static float factor(float norm, float f, Metric metric) {
+        if (metric != Metric.DOT) {
+            return 2 * f;
         }
+        // The original vector is the inverted one divided by its squared norm.
+        return norm > 0 ? f / norm : 0;
     }
 }

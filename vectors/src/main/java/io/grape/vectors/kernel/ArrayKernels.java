@@ -243,6 +243,47 @@ final class ArrayKernels {
     }
 
     @HotPath
+    static void countSlices(long block, char[] slices, int[] weightEnds, long[] counts) {
+        Operands operands = OPERANDS.get();
+        int words = SliceScan.WORDS;
+        Arrays.fill(counts, 0);
+        for (int run = 0, i = 0; run < weightEnds.length; run++) {
+            int first = run / SliceScan.WEIGHTS * Byte.SIZE * words;
+            int end = first + Byte.SIZE * words;
+            System.arraycopy(counts, first + words, counts, first, end - first - words);
+            Arrays.fill(counts, end - words, end, 0);
+            for (; i < weightEnds[run]; i++) {
+                long[] slice = operands.longs(0, block + (long) slices[i] * SliceScan.SLICE_BYTES, words);
+                for (int word = 0; word < words; word++) {
+                    long carry = i % 2 == 0 ? slice[word] : ~slice[word];
+                    for (int bit = first + word; bit < end && carry != 0; bit += words) {
+                        counts[bit] ^= carry;
+                        carry &= ~counts[bit];
+                    }
+                }
+            }
+        }
+    }
+
+    @HotPath
+    static void compareCounts(long[] counts, long terms, float scale, float shift, float limit, long[] ruledOut) {
+        int rows = SliceScan.BLOCK_ROWS;
+        float[] values = OPERANDS.get().floats(0, terms, 2 * rows);
+        Arrays.fill(ruledOut, 0);
+        for (int row = 0; row < rows; row++) {
+            int position = SliceScan.bitOf(row);
+            int sum = 0;
+            for (int bit = 0; bit < counts.length / SliceScan.WORDS; bit++) {
+                sum += (int) (counts[bit * SliceScan.WORDS + position / Long.SIZE] >>> position & 1)
+                        << (bit % Byte.SIZE);
+            }
+            if (values[rows + row] > 0 && values[row] - values[rows + row] * (sum * scale + shift) > limit) {
+                ruledOut[row / Long.SIZE] |= 1L << row;
+            }
+        }
+    }
+
+    @HotPath
     static void maxSigns(long table, long tokens, int codeBytes, int count, float step, float[] best) {
         int groupBytes = TokenScan.GROUP_ENTRIES * TokenScan.LANES;
         Operands operands = OPERANDS.get();

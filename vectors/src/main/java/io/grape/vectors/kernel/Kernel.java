@@ -20,6 +20,8 @@ final class Kernel {
     static final Kernel BIT_PLANES = new Kernel("bitPlanes", true);
     static final Kernel HADAMARD = new Kernel("hadamard", true);
     static final Kernel FAST_SCAN = new Kernel("fastScan", true);
+    static final Kernel COUNT_SLICES = new Kernel("countSlices", true);
+    static final Kernel COMPARE_COUNTS = new Kernel("compareCounts", true);
     static final Kernel MAX_SIM = new Kernel("maxSim", SimdSupport.HAS_FMA);
     static final Kernel MAX_SIGNS = new Kernel("maxSigns", true);
     static final Kernel MAX_CENTROIDS = new Kernel("maxCentroids", true);
@@ -33,6 +35,8 @@ final class Kernel {
             BIT_PLANES,
             HADAMARD,
             FAST_SCAN,
+            COUNT_SLICES,
+            COMPARE_COUNTS,
             MAX_SIM,
             MAX_SIGNS,
             MAX_CENTROIDS,

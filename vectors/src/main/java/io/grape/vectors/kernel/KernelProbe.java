@@ -118,6 +118,10 @@ final class KernelProbe {
         int[] ints = new int[SHAPES];
         float[] floats = new float[INPUT_BYTES / Float.BYTES];
         float[][] maxima = {new float[VECTOR_BYTES / Float.BYTES], new float[2 * VECTOR_BYTES / Float.BYTES]};
+        int[][] weightEnds = {{4, 12, 12}, {0, 4, 8, 8, 8, 12}};
+        long[][] counts = {new long[Byte.SIZE * SliceScan.WORDS], new long[2 * Byte.SIZE * SliceScan.WORDS]};
+        char[] slices = new char[SHAPES];
+        long[] words = new long[SliceScan.WORDS];
         long[] lanes = Kernels.newChecksumLanes();
         return List.of(
                 new Candidate(Kernel.INT4_QUERY, (simd, shape) -> {
@@ -140,6 +144,12 @@ final class KernelProbe {
                 }),
                 new Candidate(Kernel.FAST_SCAN, (simd, shape) -> {
                     int _ = (int) simd.invokeExact(zeros, zeros, FastScan.CODE_ALIGNMENT * (1 + shape), 1f, 1f, 1f);
+                }),
+                new Candidate(Kernel.COUNT_SLICES, (simd, shape) -> {
+                    simd.invokeExact(zeros, slices, weightEnds[shape % 2], counts[shape % 2]);
+                }),
+                new Candidate(Kernel.COMPARE_COUNTS, (simd, shape) -> {
+                    simd.invokeExact(counts[shape % 2], zeros, 1f, 1f, 1f, words);
                 }),
                 new Candidate(Kernel.MAX_SIM, (simd, shape) -> {
                     simd.invokeExact(shape % 3, zeros, zeros, 1 + shape / 3 * 5, 1 + shape % 4, maxima[shape % 2]);

@@ -221,6 +221,33 @@ public final class Kernels {
     }
 
     /**
+     * Counts, for each row of a {@link SliceScan} block, the set bits of some slices and the clear bits of others.
+     *
+     * @param slices the dimension of a slice of each kind in turn
+     * @param weightEnds for each part, the ends of three runs of {@code slices}. The count is halved between them.
+     * @param counts receives eight slices for each part, the lowest bit first
+     */
+    @HotPath
+    public static void countSlices(long block, char[] slices, int[] weightEnds, long[] counts) {
+        try {
+            Kernel.COUNT_SLICES.selected().invokeExact(block, slices, weightEnds, counts);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    /** Sums the parts of each row's count, and tests that as {@link #fastScan} does. The terms are the offsets, then the factors. */
+    @HotPath
+    public static void compareCounts(
+            long[] counts, long terms, float scale, float shift, float limit, long[] ruledOut) {
+        try {
+            Kernel.COMPARE_COUNTS.selected().invokeExact(counts, terms, scale, shift, limit, ruledOut);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    /**
      * Finds each query token's best {@code offset + factor * step * sum} among consecutive {@link TokenScan} tokens.
      *
      * @param best has {@link TokenScan#LANES} elements

@@ -9,6 +9,7 @@ import static jdk.incubator.vector.VectorOperators.GT;
 import static jdk.incubator.vector.VectorOperators.I2F;
 import static jdk.incubator.vector.VectorOperators.LSHL;
 import static jdk.incubator.vector.VectorOperators.LSHR;
+import static jdk.incubator.vector.VectorOperators.XOR;
 
 import io.grape.platform.HotPath;
 import java.lang.foreign.ValueLayout;
@@ -54,6 +55,7 @@ final class SimdKernels {
     private static final VectorSpecies<Short> BLOCK_SHORTS = BLOCK_SHAPE.withLanes(short.class);
     private static final VectorSpecies<Integer> BLOCK_INTS = BLOCK_SHAPE.withLanes(int.class);
     private static final VectorSpecies<Float> BLOCK_FLOATS = BLOCK_SHAPE.withLanes(float.class);
+    private static final long SLICE = SliceScan.SLICE_BYTES;
     private static final int ENTRY_SHIFT = Integer.numberOfTrailingZeros(TokenScan.LANES);
     private static final long ENTRY_MASK = (TokenScan.GROUP_ENTRIES - 1L) << ENTRY_SHIFT;
     private static final long GROUP_BYTES = (long) TokenScan.GROUP_ENTRIES << ENTRY_SHIFT;
@@ -356,6 +358,118 @@ final class SimdKernels {
             ruledOut |= (evenRows | oddRows << BLOCK_FLOATS.length()) << (2 * half * BLOCK_FLOATS.length());
         }
         return (int) ruledOut;
+    }
+
+    /** Two full adders take four slices, a third takes their carries, and half adders pass its carry up. */
+    @HotPath
+    static void countSlices(long block, char[] slices, int[] weightEnds, long[] counts) {
+        for (int run = 0, first = 0; run != weightEnds.length; run += SliceScan.WEIGHTS, first = weightEnds[run - 1]) {
+            for (int word = 0; word != SliceScan.WORDS; word += LONGS.length()) {
+                long base = bounded(block + (long) word * Long.BYTES);
+                LongVector zero = LongVector.zero(LONGS);
+                LongVector bit0 = zero;
+                LongVector bit1 = zero;
+                LongVector bit2 = zero;
+                LongVector bit3 = zero;
+                LongVector bit4 = zero;
+                LongVector bit5 = zero;
+                LongVector bit6 = zero;
+                LongVector bit7 = zero;
+                for (int power = 0, i = first; power != SliceScan.WEIGHTS; power++) {
+                    bit0 = bit1;
+                    bit1 = bit2;
+                    bit2 = bit3;
+                    bit3 = bit4;
+                    bit4 = bit5;
+                    bit5 = bit6;
+                    bit6 = bit7;
+                    bit7 = zero;
+                    for (int end = weightEnds[run + power]; i != end; i += SliceScan.GROUP_DIMENSIONS) {
+                        LongVector a = LongVector.fromMemorySegment(LONGS, ALL, base + slices[i] * SLICE, ORDER);
+                        LongVector b = LongVector.fromMemorySegment(LONGS, ALL, base + slices[i + 1] * SLICE, ORDER);
+                        LongVector c = LongVector.fromMemorySegment(LONGS, ALL, base + slices[i + 2] * SLICE, ORDER);
+                        LongVector d = LongVector.fromMemorySegment(LONGS, ALL, base + slices[i + 3] * SLICE, ORDER);
+                        // Where a differs from b, it equals the complement of b, and is the carry.
+                        LongVector differ = a.lanewise(XOR, b);
+                        LongVector x = a.lanewise(XOR, bit0).and(differ).lanewise(XOR, bit0);
+                        LongVector notSum = differ.lanewise(XOR, bit0);
+                        differ = c.lanewise(XOR, d);
+                        LongVector notY = d.lanewise(XOR, notSum).and(differ).lanewise(XOR, notSum);
+                        bit0 = differ.lanewise(XOR, notSum);
+                        differ = x.lanewise(XOR, notY);
+                        LongVector carry2 = x.lanewise(XOR, bit1).and(differ).lanewise(XOR, bit1);
+                        LongVector carry3 = carry2.and(bit2);
+                        LongVector carry4 = carry3.and(bit3);
+                        LongVector carry5 = carry4.and(bit4);
+                        LongVector carry6 = carry5.and(bit5);
+                        bit7 = carry6.and(bit6).or(bit7);
+                        bit6 = carry6.lanewise(XOR, bit6);
+                        bit5 = carry5.lanewise(XOR, bit5);
+                        bit4 = carry4.lanewise(XOR, bit4);
+                        bit3 = carry3.lanewise(XOR, bit3);
+                        bit2 = carry2.lanewise(XOR, bit2);
+                        bit1 = differ.not().lanewise(XOR, bit1);
+                    }
+                }
+                int out = run / SliceScan.WEIGHTS * Byte.SIZE * SliceScan.WORDS + word;
+                zero.or(bit0).intoArray(counts, out);
+                zero.or(bit1).intoArray(counts, out + SliceScan.WORDS);
+                zero.or(bit2).intoArray(counts, out + 2 * SliceScan.WORDS);
+                zero.or(bit3).intoArray(counts, out + 3 * SliceScan.WORDS);
+                zero.or(bit4).intoArray(counts, out + 4 * SliceScan.WORDS);
+                zero.or(bit5).intoArray(counts, out + 5 * SliceScan.WORDS);
+                zero.or(bit6).intoArray(counts, out + 6 * SliceScan.WORDS);
+                zero.or(bit7).intoArray(counts, out + 7 * SliceScan.WORDS);
+            }
+        }
+    }
+
+    /** Each bit of a byte selects 64 rows. Their counts are gathered as bytes, and the parts are summed as shorts. */
+    @HotPath
+    static void compareCounts(long[] counts, long terms, float scale, float shift, float limit, long[] ruledOut) {
+        for (int k = 0; k != Byte.SIZE; k++) {
+            long rows = 0;
+            for (int word = 0; word != SliceScan.WORDS; word += LONGS.length()) {
+                IntVector even = IntVector.zero(INTS);
+                IntVector odd = IntVector.zero(INTS);
+                for (int part = 0; part != counts.length; part += Byte.SIZE * SliceScan.WORDS) {
+                    IntVector bytes = IntVector.zero(INTS);
+                    for (int bit = Byte.SIZE - 1; bit >= 0; bit--) {
+                        bytes = LongVector.fromArray(LONGS, counts, part + bit * SliceScan.WORDS + word)
+                                .reinterpretAsInts()
+                                .lanewise(LSHR, k)
+                                .and(0x0101_0101)
+                                .add(bytes)
+                                .add(bytes);
+                    }
+                    even = IntVector.zero(INTS).add(bytes).and(0x00FF_00FF).add(even);
+                    odd = IntVector.zero(INTS)
+                            .add(bytes)
+                            .lanewise(LSHR, Byte.SIZE)
+                            .and(0x00FF_00FF)
+                            .add(odd);
+                }
+                for (int run = 0; run < Integer.BYTES; run++) {
+                    int row = run * Short.SIZE + 2 * word;
+                    long offsets = bounded(terms + ((long) k * Long.SIZE + row) * Float.BYTES);
+                    IntVector pairs = IntVector.zero(INTS).add(even);
+                    IntVector sums = pairs.and(0xFFFF);
+                    even = IntVector.zero(INTS).add(odd);
+                    odd = pairs.lanewise(LSHR, Short.SIZE);
+                    FloatVector factors = FloatVector.fromMemorySegment(
+                            FLOATS, ALL, offsets + SliceScan.BLOCK_ROWS * Float.BYTES, ORDER);
+                    FloatVector products =
+                            ((FloatVector) sums.convert(I2F, 0)).mul(scale).add(shift);
+                    rows |= FloatVector.fromMemorySegment(FLOATS, ALL, offsets, ORDER)
+                                    .sub(factors.mul(products))
+                                    .compare(GT, limit)
+                                    .and(factors.compare(GT, 0))
+                                    .toLong()
+                            << row;
+                }
+            }
+            ruledOut[k] = rows;
+        }
     }
 
     /** The loop over the words of a chunk has two sums, which hides the latency of the additions. */

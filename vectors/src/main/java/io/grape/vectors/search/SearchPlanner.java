@@ -41,8 +41,8 @@ public record SearchPlanner(int dimension, boolean hasCodes) {
     /** Costs that do not depend on the vectors, in dimensions scored. */
     private static final double ROW_OVERHEAD = 400;
 
-    /** What the signs of a row cost in a sweep, per dimension and in addition. AVX-512 looks up a whole block in one instruction. */
-    private static final double SIGN_COST = Kernels.vectorBytes() < 64 ? 0.25 : 0.125;
+    /** What the signs of a row cost in a sweep, per dimension and in addition. From 256 bits, memory sets the pace. */
+    private static final double SIGN_COST = Kernels.vectorBytes() < 32 ? 0.25 : 0.15;
 
     private static final double SIGNS_OVERHEAD = 16;
 
