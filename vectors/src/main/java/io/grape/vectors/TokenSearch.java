@@ -94,9 +94,10 @@ final class TokenSearch implements Hits {
                 ef = plannedEf;
                 RoaringBitmap unknown = uncoveredRows(rows, coverage);
                 TokenScorer scorer = new TokenScorer(index, query, arena);
+                double effort = (double) ef / defaultEf;
                 rescore(
-                        candidates(index, RoaringBitmap.andNot(rows, unknown), unknown, scorer),
-                        (double) ef / defaultEf,
+                        candidates(index, RoaringBitmap.andNot(rows, unknown), unknown, scorer, effort),
+                        effort,
                         exactScorer);
                 rows = unknown;
             }
@@ -119,9 +120,11 @@ final class TokenSearch implements Hits {
 
     /** Returns the best of some covered rows, and adds to {@code unknown} those whose codes are newer than the snapshot. */
     private List<BestRows.Scored> candidates(
-            TokenIndex index, RoaringBitmap rows, RoaringBitmap unknown, TokenScorer scorer) {
+            TokenIndex index, RoaringBitmap rows, RoaringBitmap unknown, TokenScorer scorer, double effort) {
         int limit = CANDIDATES_PER_EF * ef;
-        int shortlist = SHORTLIST_PER_CANDIDATE * limit;
+        // The shortlist costs the most, so it shrinks faster than the ef, which a high recall target keeps at a
+        // quarter.
+        int shortlist = (int) (Math.clamp(SHORTLIST_PER_CANDIDATE * effort, 1, SHORTLIST_PER_CANDIDATE) * limit);
         double tokensPerRow = (double) index.coverage().tokens()
                 / Math.max(1, index.coverage().rows());
         double savedRows = Math.min(view.size(), rows.getCardinality()) * (1 - CENTROID_COST_PER_TOKEN) - shortlist;

@@ -17,6 +17,9 @@ final class TokenCentroids {
     static final int BRANCHES = 64;
     static final int COUNT = BRANCHES * BRANCHES;
 
+    /** This many centroids stay in the first-level cache for all query tokens. */
+    private static final int TILE = 8;
+
     private static final int ITERATIONS = 4;
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
 
@@ -101,18 +104,13 @@ final class TokenCentroids {
             MemorySegment.copy(query.get(q), 0, queries, FLOAT, (long) q * vectorBytes, dimension);
         }
         float[][] scores = new float[query.size()][COUNT];
-        float[] products = new float[BRANCHES];
-        // A branch stays in the cache for all query tokens.
-        for (int branch = 0; branch < BRANCHES; branch++) {
+        float[] products = new float[TILE];
+        for (int first = 0; first < COUNT; first += TILE) {
+            long tile = vectors.address() + (long) first * vectorBytes;
             for (int q = 0; q < scores.length; q++) {
-                Kernels.dots(
-                        queries.address() + (long) q * vectorBytes,
-                        branchAddress(branch),
-                        vectorBytes,
-                        BRANCHES,
-                        products);
-                for (int i = 0; i < BRANCHES; i++) {
-                    scores[q][branch * BRANCHES + i] = products[i] + offsets[branch * BRANCHES + i];
+                Kernels.dots(queries.address() + (long) q * vectorBytes, tile, vectorBytes, TILE, products);
+                for (int i = 0; i < TILE; i++) {
+                    scores[q][first + i] = products[i] + offsets[first + i];
                 }
             }
         }
