@@ -26,7 +26,7 @@ final class BeamSearch {
     /** Number of beam positions examined to predict the next node to expand. */
     private static final int PREFETCH_LOOKAHEAD = 4;
 
-    /** Number of expansions between checks of the quantization error. */
+    /** Number of steps between checks of the quantization error. */
     private static final int CHECK_INTERVAL = 8;
 
     /** Estimates suffice if the beam, without its nearest eighth, spans this many standard errors. */
@@ -173,7 +173,7 @@ final class BeamSearch {
         return switched;
     }
 
-    /** Expands up to {@value #CHECK_INTERVAL} candidates, and returns whether more may remain. */
+    /** Expands up to {@value #CHECK_INTERVAL} candidates or groups of them, and returns whether more may remain. */
     @HotPath
     private boolean expand() {
         for (int i = 0; i < CHECK_INTERVAL; i++) {
