@@ -47,6 +47,7 @@ public final class GrapeIndex implements Index {
     private final SearchParameters parameters = new SearchParameters();
     private @Nullable GraphIndexer indexer;
     private @Nullable StoreView view;
+    private int auditedQueries;
 
     /** With {@code hasTarget}, a recall target in thousandths takes the place of each {@code ef}. */
     GrapeIndex(Job job, boolean hasTarget) {
@@ -166,7 +167,8 @@ public final class GrapeIndex implements Index {
         int audits = parameters.recallTarget() == SearchParameters.NO_TARGET ? 2 * queries.length : AUDITS_PER_TARGET;
         try (RecallAuditor auditor = new RecallAuditor(store, column)) {
             for (int i = 0; i < audits; i++) {
-                search(queries[i % queries.length], ef, new int[DriverMain.K]);
+                // A calibration that saw the same few queries again and again would fit only those.
+                search(queries[auditedQueries++ % queries.length], ef, new int[DriverMain.K]);
                 auditor.hasSample(false);
                 drain(requireNonNull(indexer));
                 auditor.auditNext(false);
