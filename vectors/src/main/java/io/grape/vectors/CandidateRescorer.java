@@ -106,7 +106,8 @@ final class CandidateRescorer {
             isOnDisk = scanner.request(searcher.row(next), out);
         }
         for (int next = i; next < prefetchedCount; next++) {
-            scanner.prefetchIfMatching(searcher.row(next));
+            scanner.announceIfMatching(searcher.row(next));
         }
+        scanner.prefetchAnnounced();
     }
 }

@@ -71,7 +71,7 @@ final class GraphQuery implements AutoCloseable {
         this.planner = new SearchPlanner(graph.graph().config().dimension(), searcher.prefersCodes());
         this.rows = graph.rows();
         this.copies = graph.copies();
-        this.scanner = new RowScanner(graph, searcher, rows);
+        this.scanner = new RowScanner(graph, searcher);
         this.rescorer = new CandidateRescorer(searcher, rows, scanner);
         this.ties = new TieCollector(searcher, planner, rows, copies, scanner);
         this.bounds = graph.graph().bounds();

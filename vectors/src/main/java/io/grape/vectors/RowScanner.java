@@ -1,8 +1,8 @@
 package io.grape.vectors;
 
+import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import io.grape.vectors.graph.GraphSearcher;
-import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.kernel.SliceScan;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.search.RowFilter;
@@ -27,10 +27,11 @@ final class RowScanner {
     private static final RoaringBitmap NO_MATCHES = new RoaringBitmap();
 
     private final GraphSearcher searcher;
-    private final RowVectors rows;
+    private final StoreRows rows;
     private final int dimension;
     private final float tolerance;
     private final int[] batch = new int[BATCH_ROWS];
+    private final long[] addresses = new long[BATCH_ROWS];
     private final IntIteratorFlyweight matchIterator = new IntIteratorFlyweight();
 
     private final IntHashSet collectedEarly = new IntHashSet();
@@ -40,13 +41,14 @@ final class RowScanner {
     private long scannedRows;
     private long estimatedRows;
     private int unprunedBatches;
+    private int addressCount;
 
     @SuppressWarnings("UnusedVariable") // the store keeps the JIT from eliminating the loads
     private long prefetchSink;
 
-    RowScanner(StoreGraph graph, GraphSearcher searcher, RowVectors rows) {
+    RowScanner(StoreGraph graph, GraphSearcher searcher) {
         this.searcher = searcher;
-        this.rows = rows;
+        this.rows = graph.rows();
         this.dimension = graph.graph().config().dimension();
         this.tolerance = rows.metric() == Metric.COSINE ? COSINE_TOLERANCE : 0;
     }
@@ -162,8 +164,9 @@ final class RowScanner {
     void collectEligible(int[] candidates, int count, ExactScorer out) {
         requestVectors(candidates, count, out);
         for (int i = 0; i < count; i++) {
-            prefetch(candidates[i]);
+            announce(candidates[i]);
         }
+        prefetchAnnounced();
         for (int i = 0; i < count; i++) {
             collectIfEligible(candidates[i], out);
         }
@@ -235,15 +238,28 @@ final class RowScanner {
     }
 
     @HotPath
-    void prefetchIfMatching(int row) {
+    void announceIfMatching(int row) {
         if (filter == null || (filter.isExact() && filter.test(row))) {
-            prefetch(row);
+            announce(row);
         }
     }
 
+    /** Adds a row to those that {@link #prefetchAnnounced} loads. */
     @HotPath
-    void prefetch(int row) {
-        prefetchSink += rows.prefetch(row);
+    void announce(int row) {
+        if (addressCount == addresses.length) {
+            prefetchAnnounced();
+        }
+        if (rows.hasVector(row)) {
+            addresses[addressCount++] = rows.address(row);
+        }
+    }
+
+    /** Loads the vectors side by side, because one alone fills the CPU's window of instructions. */
+    @HotPath
+    void prefetchAnnounced() {
+        prefetchSink = AddressSpace.prefetch(addresses, addressCount, 0, rows.strideBytes());
+        addressCount = 0;
     }
 
     /** Charges for a row that was scored, and counts it as scanned. */

@@ -119,8 +119,9 @@ final class TieCollector {
             }
             if (i == prefetched) {
                 for (; prefetched < Math.min(searcher.visitedCount(), i + RowScanner.BATCH_ROWS); prefetched++) {
-                    scanner.prefetch(searcher.visitedRow(prefetched));
+                    scanner.announce(searcher.visitedRow(prefetched));
                 }
+                scanner.prefetchAnnounced();
             }
             int row = searcher.visitedRow(i);
             float distance = out.distanceTo(row);
