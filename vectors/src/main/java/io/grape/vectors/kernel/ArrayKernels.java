@@ -229,10 +229,10 @@ final class ArrayKernels {
         float[] terms = operands.floats(0, block + bytes, 2 * rows);
         int ruledOut = 0;
         for (int row = 0; row < rows; row++) {
-            int lane = FastScan.laneOf(row);
+            int lane = FastScan.laneOf(row, rows);
             int sum = 0;
-            for (int i = 0; i < bytes; i += rows) {
-                sum += entries[2 * i + (codes[i + lane] & 15)] + entries[2 * i + rows + (codes[i + lane] >> 4 & 15)];
+            for (int group = 0; group < 2 * codeBytes; group++) {
+                sum += entries[FastScan.entriesOf(group) + (codes[group / 2 * rows + lane] >> (group % 2 * 4) & 15)];
             }
             float factor = terms[rows + row];
             if (factor > 0 && terms[row] - factor * (sum * scale + shift) > limit) {
@@ -294,7 +294,7 @@ final class ArrayKernels {
             byte[] signs = operands.bytes(1, code, codeBytes);
             float[] terms = operands.floats(0, code + codeBytes, 2);
             for (int query = 0; query < TokenScan.LANES; query++) {
-                int lane = FastScan.laneOf(query);
+                int lane = FastScan.laneOf(query, TokenScan.LANES);
                 int sum = 0;
                 for (int group = 0; group < 2 * codeBytes; group++) {
                     int bits = (signs[group >> 1] >> ((group & 1) * TokenScan.GROUP_DIMENSIONS)) & 15;

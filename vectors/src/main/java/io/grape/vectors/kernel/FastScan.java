@@ -63,9 +63,15 @@ public final class FastScan {
 
     /** Returns the position of a row's byte. Widening a SIMD vector in place then yields four runs of consecutive rows. */
     @HotPath
-    static int laneOf(int row) {
-        int quarter = BLOCK_ROWS / Integer.BYTES;
+    static int laneOf(int row, int rows) {
+        int quarter = rows / Integer.BYTES;
         return row % quarter * Integer.BYTES + row / quarter;
+    }
+
+    /** Returns the offset of a group in a table. Of two bytes, both low halves come first, so that one vector can hold their entries. */
+    @HotPath
+    static int entriesOf(int group) {
+        return (group & -4 | (group & 1) << 1 | group >> 1 & 1) * BLOCK_ROWS;
     }
 
     /**
@@ -75,7 +81,7 @@ public final class FastScan {
      */
     @HotPath
     public static void writeRow(long block, int row, byte[] code, float offset, float factor) {
-        long lane = block + laneOf(row);
+        long lane = block + laneOf(row, BLOCK_ROWS);
         for (int i = 0; i < code.length; i++) {
             AddressSpace.ALL.set(ValueLayout.JAVA_BYTE, lane + (long) i * BLOCK_ROWS, code[i]);
         }
@@ -103,7 +109,7 @@ public final class FastScan {
         float step = Math.max(Float.MIN_NORMAL, range / steps);
         int magnitudes = 0;
         for (int i = 0; i + 3 < query.length; i += GROUP_DIMENSIONS) {
-            magnitudes += writeGroup(query, i, 1 / step, table + (long) (i / GROUP_DIMENSIONS) * BLOCK_ROWS);
+            magnitudes += writeGroup(query, i, 1 / step, table + entriesOf(i / GROUP_DIMENSIONS));
         }
         result[0] = step;
         result[1] = -step * magnitudes;

@@ -19,6 +19,7 @@ import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.LongVector;
 import jdk.incubator.vector.ShortVector;
+import jdk.incubator.vector.VectorMask;
 import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorShuffle;
 import jdk.incubator.vector.VectorSpecies;
@@ -30,6 +31,7 @@ import jdk.incubator.vector.VectorSpecies;
  *   <li>It passes no vector to or from a helper method, because the vector is allocated unless C2 inlines the call.
  *   <li>An accumulator is the argument of an operation in a loop, never its receiver. C2 can infer the class of such a
  *       receiver only from the type profile, and with an immature profile it allocates every vector.
+ *   <li>It uses vectors of one width. With two in the type profiles of the Vector API, C2 sometimes allocates in any kernel.
  *   <li>It sums float lanes as a fixed tree, because the order of {@code reduceLanes} is unspecified.
  *   <li>It branches only on sizes and modes, and {@link KernelProbe} takes each branch.
  * </ul>
@@ -39,6 +41,7 @@ import jdk.incubator.vector.VectorSpecies;
 final class SimdKernels {
     private static final int WIDTH = SimdSupport.VECTOR_BYTES;
     private static final VectorShape SHAPE = VectorShape.forBitSize(WIDTH * Byte.SIZE);
+    private static final VectorSpecies<Byte> BYTES = SHAPE.withLanes(byte.class);
     private static final VectorSpecies<Short> SHORTS = SHAPE.withLanes(short.class);
     private static final VectorSpecies<Integer> INTS = SHAPE.withLanes(int.class);
     private static final VectorSpecies<Long> LONGS = SHAPE.withLanes(long.class);
@@ -50,11 +53,14 @@ final class SimdKernels {
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ORDER);
 
     private static final int BLOCK_WIDTH = FastScan.BLOCK_ROWS;
-    private static final VectorShape BLOCK_SHAPE = VectorShape.forBitSize(BLOCK_WIDTH * Byte.SIZE);
-    private static final VectorSpecies<Byte> BLOCK_BYTES = BLOCK_SHAPE.withLanes(byte.class);
-    private static final VectorSpecies<Short> BLOCK_SHORTS = BLOCK_SHAPE.withLanes(short.class);
-    private static final VectorSpecies<Integer> BLOCK_INTS = BLOCK_SHAPE.withLanes(int.class);
-    private static final VectorSpecies<Float> BLOCK_FLOATS = BLOCK_SHAPE.withLanes(float.class);
+
+    /** Whether a vector holds two bytes of each code of a {@link FastScan} block, one in each half. */
+    private static final boolean HAS_TWO_COLUMNS = WIDTH > BLOCK_WIDTH;
+
+    private static final ByteVector HALF_OFFSETS =
+            ByteVector.zero(BYTES).addIndex(1).and((byte) BLOCK_WIDTH);
+    private static final VectorMask<Integer> LOWER_HALF = INTS.indexInRange(0, LANES / 2);
+    private static final VectorShuffle<Integer> SWAP_HALVES = swap(INTS, LANES / 2);
     private static final long SLICE = SliceScan.SLICE_BYTES;
     private static final int ENTRY_SHIFT = Integer.numberOfTrailingZeros(TokenScan.LANES);
     private static final long ENTRY_MASK = (TokenScan.GROUP_ENTRIES - 1L) << ENTRY_SHIFT;
@@ -310,52 +316,54 @@ final class SimdKernels {
     /** Bytes are summed in pairs, as shorts. The sums of the odd bytes then tell those of the even ones. */
     @HotPath
     static int fastScan(long table, long block, int codeBytes, float scale, float shift, float limit) {
-        ShortVector pairSums = ShortVector.zero(BLOCK_SHORTS);
-        ShortVector oddSums = ShortVector.zero(BLOCK_SHORTS);
+        ShortVector pairSums = ShortVector.zero(SHORTS);
+        ShortVector oddSums = ShortVector.zero(SHORTS);
         int bytes = codeBytes * BLOCK_WIDTH;
         for (int i = 0; i != bytes; i += FastScan.CODE_ALIGNMENT * BLOCK_WIDTH) {
             long entries = bounded(table + 2L * i);
             long codes = bounded(block + i);
-            ByteVector a = ByteVector.fromMemorySegment(BLOCK_BYTES, ALL, codes, ORDER);
-            ByteVector b = ByteVector.fromMemorySegment(BLOCK_BYTES, ALL, codes + BLOCK_WIDTH, ORDER);
-            ByteVector highA = a.reinterpretAsShorts().lanewise(LSHR, 4).reinterpretAsBytes();
-            ByteVector highB = b.reinterpretAsShorts().lanewise(LSHR, 4).reinterpretAsBytes();
-            ShortVector pairs = a.selectFrom(ByteVector.fromMemorySegment(BLOCK_BYTES, ALL, entries, ORDER))
-                    .add(highA.selectFrom(ByteVector.fromMemorySegment(BLOCK_BYTES, ALL, entries + BLOCK_WIDTH, ORDER)))
-                    .add(b.selectFrom(
-                            ByteVector.fromMemorySegment(BLOCK_BYTES, ALL, entries + 2L * BLOCK_WIDTH, ORDER)))
-                    .add(highB.selectFrom(
-                            ByteVector.fromMemorySegment(BLOCK_BYTES, ALL, entries + 3L * BLOCK_WIDTH, ORDER)))
-                    .reinterpretAsShorts();
+            ByteVector low = ByteVector.fromMemorySegment(BYTES, ALL, codes, ORDER);
+            ByteVector high = low.reinterpretAsShorts().lanewise(LSHR, 4).reinterpretAsBytes();
+            if (HAS_TWO_COLUMNS) {
+                low = low.and((byte) 0xF).or(HALF_OFFSETS);
+                high = high.and((byte) 0xF).or(HALF_OFFSETS);
+            }
+            ByteVector sums = low.selectFrom(ByteVector.fromMemorySegment(BYTES, ALL, entries, ORDER))
+                    .add(high.selectFrom(ByteVector.fromMemorySegment(BYTES, ALL, entries + 2L * BLOCK_WIDTH, ORDER)));
+            if (!HAS_TWO_COLUMNS) {
+                low = ByteVector.fromMemorySegment(BYTES, ALL, codes + WIDTH, ORDER);
+                high = low.reinterpretAsShorts().lanewise(LSHR, 4).reinterpretAsBytes();
+                sums = sums.add(low.selectFrom(ByteVector.fromMemorySegment(BYTES, ALL, entries + WIDTH, ORDER)))
+                        .add(high.selectFrom(ByteVector.fromMemorySegment(BYTES, ALL, entries + 3L * WIDTH, ORDER)));
+            }
+            ShortVector pairs = sums.reinterpretAsShorts();
             pairSums = pairs.add(pairSums);
             oddSums = pairs.lanewise(LSHR, Byte.SIZE).add(oddSums);
         }
-        ShortVector odd = ShortVector.zero(BLOCK_SHORTS).add(oddSums);
-        ShortVector even = odd.lanewise(LSHL, Byte.SIZE).neg().add(pairSums);
+        ShortVector oddShorts = ShortVector.zero(SHORTS).add(oddSums);
+        IntVector even = oddShorts.lanewise(LSHL, Byte.SIZE).neg().add(pairSums).reinterpretAsInts();
+        IntVector odd = oddShorts.reinterpretAsInts();
+        if (HAS_TWO_COLUMNS) {
+            // The lower half gets the total of the even rows, and the upper one that of the odd rows.
+            even = even.blend(odd, LOWER_HALF).rearrange(SWAP_HALVES).add(odd.blend(even, LOWER_HALF));
+        }
         long ruledOut = 0;
-        for (int half = 0; half < 2; half++) {
-            long terms = bounded(block + bytes + 2L * half * BLOCK_WIDTH);
-            IntVector evenSum =
-                    even.reinterpretAsInts().lanewise(LSHR, half * Short.SIZE).and(0xFFFF);
-            IntVector oddSum =
-                    odd.reinterpretAsInts().lanewise(LSHR, half * Short.SIZE).and(0xFFFF);
-            FloatVector evenFactors = FloatVector.fromMemorySegment(BLOCK_FLOATS, ALL, terms + 4L * BLOCK_WIDTH, ORDER);
-            FloatVector oddFactors = FloatVector.fromMemorySegment(BLOCK_FLOATS, ALL, terms + 5L * BLOCK_WIDTH, ORDER);
-            FloatVector evenProducts =
-                    ((FloatVector) evenSum.convert(I2F, 0)).mul(scale).add(shift);
-            FloatVector oddProducts =
-                    ((FloatVector) oddSum.convert(I2F, 0)).mul(scale).add(shift);
-            long evenRows = FloatVector.fromMemorySegment(BLOCK_FLOATS, ALL, terms, ORDER)
-                    .sub(evenFactors.mul(evenProducts))
-                    .compare(GT, limit)
-                    .and(evenFactors.compare(GT, 0f))
-                    .toLong();
-            long oddRows = FloatVector.fromMemorySegment(BLOCK_FLOATS, ALL, terms + BLOCK_WIDTH, ORDER)
-                    .sub(oddFactors.mul(oddProducts))
-                    .compare(GT, limit)
-                    .and(oddFactors.compare(GT, 0f))
-                    .toLong();
-            ruledOut |= (evenRows | oddRows << BLOCK_FLOATS.length()) << (2 * half * BLOCK_FLOATS.length());
+        for (int row = 0; row < BLOCK_WIDTH; row += LANES) {
+            long offsets = bounded(block + bytes + (long) row * Float.BYTES);
+            IntVector pairs = IntVector.zero(INTS).add(even);
+            FloatVector factors = FloatVector.fromMemorySegment(FLOATS, ALL, offsets + 4L * BLOCK_WIDTH, ORDER);
+            FloatVector products =
+                    ((FloatVector) pairs.and(0xFFFF).convert(I2F, 0)).mul(scale).add(shift);
+            ruledOut |= FloatVector.fromMemorySegment(FLOATS, ALL, offsets, ORDER)
+                            .sub(factors.mul(products))
+                            .compare(GT, limit)
+                            .and(factors.compare(GT, 0))
+                            .toLong()
+                    << row;
+            even = HAS_TWO_COLUMNS
+                    ? pairs.lanewise(LSHR, Short.SIZE)
+                    : IntVector.zero(INTS).add(odd);
+            odd = pairs.lanewise(LSHR, Short.SIZE);
         }
         return (int) ruledOut;
     }
@@ -475,56 +483,56 @@ final class SimdKernels {
     /** The loop over the words of a chunk has two sums, which hides the latency of the additions. */
     @HotPath
     static void maxSigns(long table, long tokens, int codeBytes, int count, float step, float[] best) {
-        FloatVector best0 = FloatVector.broadcast(BLOCK_FLOATS, Float.NEGATIVE_INFINITY);
+        FloatVector best0 = FloatVector.broadcast(FLOATS, Float.NEGATIVE_INFINITY);
         FloatVector best1 = best0;
         FloatVector best2 = best0;
         FloatVector best3 = best0;
         for (int token = 0; token < count; token++) {
             long code = bounded(tokens + token * (codeBytes + 2L * Float.BYTES));
-            IntVector total0 = IntVector.zero(BLOCK_INTS);
+            IntVector total0 = IntVector.zero(INTS);
             IntVector total1 = total0;
             IntVector total2 = total0;
             IntVector total3 = total0;
             for (int chunk = 0; chunk != codeBytes; chunk += TokenScan.CHUNK_BYTES) {
-                ByteVector even = ByteVector.zero(BLOCK_BYTES);
+                ByteVector even = ByteVector.zero(BYTES);
                 ByteVector odd = even;
                 for (int word = 0; word < TokenScan.CHUNK_BYTES; word += Integer.BYTES) {
                     long bits = (long) ALL.get(INT, bounded(code + chunk + word)) << ENTRY_SHIFT;
                     long groups = bounded(table + 2L * GROUP_BYTES * (chunk + word));
-                    even = ByteVector.fromMemorySegment(BLOCK_BYTES, ALL, groups + (bits & ENTRY_MASK), ORDER)
+                    even = ByteVector.fromMemorySegment(BYTES, ALL, groups + (bits & ENTRY_MASK), ORDER)
                             .add(even);
                     odd = ByteVector.fromMemorySegment(
-                                    BLOCK_BYTES, ALL, groups + GROUP_BYTES + (bits >>> 4 & ENTRY_MASK), ORDER)
+                                    BYTES, ALL, groups + GROUP_BYTES + (bits >>> 4 & ENTRY_MASK), ORDER)
                             .add(odd);
                     even = ByteVector.fromMemorySegment(
-                                    BLOCK_BYTES, ALL, groups + 2 * GROUP_BYTES + (bits >>> 8 & ENTRY_MASK), ORDER)
+                                    BYTES, ALL, groups + 2 * GROUP_BYTES + (bits >>> 8 & ENTRY_MASK), ORDER)
                             .add(even);
                     odd = ByteVector.fromMemorySegment(
-                                    BLOCK_BYTES, ALL, groups + 3 * GROUP_BYTES + (bits >>> 12 & ENTRY_MASK), ORDER)
+                                    BYTES, ALL, groups + 3 * GROUP_BYTES + (bits >>> 12 & ENTRY_MASK), ORDER)
                             .add(odd);
                     even = ByteVector.fromMemorySegment(
-                                    BLOCK_BYTES, ALL, groups + 4 * GROUP_BYTES + (bits >>> 16 & ENTRY_MASK), ORDER)
+                                    BYTES, ALL, groups + 4 * GROUP_BYTES + (bits >>> 16 & ENTRY_MASK), ORDER)
                             .add(even);
                     odd = ByteVector.fromMemorySegment(
-                                    BLOCK_BYTES, ALL, groups + 5 * GROUP_BYTES + (bits >>> 20 & ENTRY_MASK), ORDER)
+                                    BYTES, ALL, groups + 5 * GROUP_BYTES + (bits >>> 20 & ENTRY_MASK), ORDER)
                             .add(odd);
                     even = ByteVector.fromMemorySegment(
-                                    BLOCK_BYTES, ALL, groups + 6 * GROUP_BYTES + (bits >>> 24 & ENTRY_MASK), ORDER)
+                                    BYTES, ALL, groups + 6 * GROUP_BYTES + (bits >>> 24 & ENTRY_MASK), ORDER)
                             .add(even);
                     odd = ByteVector.fromMemorySegment(
-                                    BLOCK_BYTES, ALL, groups + 7 * GROUP_BYTES + (bits >>> 28 & ENTRY_MASK), ORDER)
+                                    BYTES, ALL, groups + 7 * GROUP_BYTES + (bits >>> 28 & ENTRY_MASK), ORDER)
                             .add(odd);
                 }
-                IntVector sums = ByteVector.zero(BLOCK_BYTES).add(even).add(odd).reinterpretAsInts();
+                IntVector sums = ByteVector.zero(BYTES).add(even).add(odd).reinterpretAsInts();
                 total0 = sums.lanewise(LSHL, 24).lanewise(ASHR, 24).add(total0);
                 total1 = sums.lanewise(LSHL, 16).lanewise(ASHR, 24).add(total1);
                 total2 = sums.lanewise(LSHL, 8).lanewise(ASHR, 24).add(total2);
                 total3 = sums.lanewise(ASHR, 24).add(total3);
             }
-            FloatVector offset = FloatVector.broadcast(BLOCK_FLOATS, ALL.get(FLOAT, bounded(code + codeBytes)));
+            FloatVector offset = FloatVector.broadcast(FLOATS, ALL.get(FLOAT, bounded(code + codeBytes)));
             FloatVector factor =
-                    FloatVector.broadcast(BLOCK_FLOATS, step * ALL.get(FLOAT, bounded(code + codeBytes + Float.BYTES)));
-            IntVector zero = IntVector.zero(BLOCK_INTS);
+                    FloatVector.broadcast(FLOATS, step * ALL.get(FLOAT, bounded(code + codeBytes + Float.BYTES)));
+            IntVector zero = IntVector.zero(INTS);
             FloatVector score0 = factor.mul(zero.add(total0).convert(I2F, 0)).add(offset);
             FloatVector score1 = factor.mul(zero.add(total1).convert(I2F, 0)).add(offset);
             FloatVector score2 = factor.mul(zero.add(total2).convert(I2F, 0)).add(offset);
@@ -535,23 +543,23 @@ final class SimdKernels {
             best2 = score2.blend(best2, score2.lt(best2));
             best3 = score3.blend(best3, score3.lt(best3));
         }
-        FloatVector zero = FloatVector.zero(BLOCK_FLOATS);
+        FloatVector zero = FloatVector.zero(FLOATS);
         zero.add(best0).intoArray(best, 0);
-        zero.add(best1).intoArray(best, BLOCK_FLOATS.length());
-        zero.add(best2).intoArray(best, 2 * BLOCK_FLOATS.length());
-        zero.add(best3).intoArray(best, 3 * BLOCK_FLOATS.length());
+        zero.add(best1).intoArray(best, LANES);
+        zero.add(best2).intoArray(best, 2 * LANES);
+        zero.add(best3).intoArray(best, 3 * LANES);
     }
 
     @HotPath
     static int maxCentroids(long table, long numbers, int count) {
-        ByteVector best = ByteVector.broadcast(BLOCK_BYTES, Byte.MIN_VALUE);
+        ByteVector best = ByteVector.broadcast(BYTES, Byte.MIN_VALUE);
         long first = bounded(numbers);
         for (int token = 0; token != count; token++) {
             long entry = (long) ALL.get(ValueLayout.JAVA_CHAR_UNALIGNED, bounded(first + 2L * token)) << ENTRY_SHIFT;
-            best = ByteVector.fromMemorySegment(BLOCK_BYTES, ALL, bounded(table + entry), ORDER)
+            best = ByteVector.fromMemorySegment(BYTES, ALL, bounded(table + entry), ORDER)
                     .max(best);
         }
-        IntVector lanes = ByteVector.zero(BLOCK_BYTES).add(best).reinterpretAsInts();
+        IntVector lanes = ByteVector.zero(BYTES).add(best).reinterpretAsInts();
         return lanes.lanewise(LSHL, 24)
                 .lanewise(ASHR, 24)
                 .add(lanes.lanewise(LSHL, 16).lanewise(ASHR, 24))

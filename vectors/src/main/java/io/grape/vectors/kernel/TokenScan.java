@@ -23,8 +23,8 @@ import java.util.List;
  * <p>The sum over a chunk of 128 dimensions fits in a signed byte, so overflows on the way cancel out. Stateless.
  */
 public final class TokenScan {
-    /** Number of query tokens in a block. Typical queries would leave half of a wider one empty. */
-    public static final int LANES = FastScan.BLOCK_ROWS;
+    /** Number of query tokens in a block. */
+    public static final int LANES = SimdSupport.VECTOR_BYTES;
 
     /** Number of dimensions that are summed in bytes. */
     public static final int CHUNK_DIMENSIONS = 128;
@@ -93,7 +93,7 @@ public final class TokenScan {
                 for (int i = 0; i < GROUP_DIMENSIONS; i++) {
                     sum += (2 * (entry >> i & 1) - 1) * token[entry / GROUP_ENTRIES * GROUP_DIMENSIONS + i];
                 }
-                table[entry * LANES + FastScan.laneOf(q)] = (byte) Math.round(sum / step);
+                table[entry * LANES + FastScan.laneOf(q, LANES)] = (byte) Math.round(sum / step);
             }
         }
         return arena.allocate(table.length, LANES).copyFrom(MemorySegment.ofArray(table));

@@ -8,9 +8,13 @@ import io.grape.platform.testing.SeededTest;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.reflect.Field;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Random;
+import java.util.Set;
+import jdk.incubator.vector.VectorSpecies;
 import org.junit.jupiter.api.Test;
 
 /** Compares the SIMD and scalar kernels with each other, bit for bit, and with float64 results. */
@@ -32,6 +36,19 @@ class KernelProperty {
     @SeededTest(cases = 30)
     void simdAndScalarAgreeOnLargeValues(@Range(min = 1, max = 300) int dimension, long seed) {
         compare(dimension, seed, 1e16f);
+    }
+
+    /** With two widths, C2 fails to compile some kernels in some processes, which no single run would show. */
+    @Test
+    void allKernelsUseOneWidth() throws IllegalAccessException {
+        Set<Integer> widths = new HashSet<>();
+        for (Field field : SimdKernels.class.getDeclaredFields()) {
+            field.setAccessible(true);
+            if (field.get(null) instanceof VectorSpecies<?> species) {
+                widths.add(species.vectorByteSize());
+            }
+        }
+        assertThat(widths).containsExactly(Kernels.vectorBytes());
     }
 
     @Test
