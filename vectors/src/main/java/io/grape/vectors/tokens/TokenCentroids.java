@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -17,8 +18,8 @@ final class TokenCentroids {
     static final int BRANCHES = 64;
     static final int COUNT = BRANCHES * BRANCHES;
 
-    /** This many centroids stay in the first-level cache for all query tokens. */
-    private static final int TILE = 8;
+    /** A query token is compared with the centroids of this many branches. */
+    private static final int NEAR_BRANCHES = 16;
 
     private static final int ITERATIONS = 4;
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -29,7 +30,7 @@ final class TokenCentroids {
     /** The centroids of the lower level, and then those of the upper one. */
     private final MemorySegment vectors;
 
-    private final float[] offsets = new float[COUNT];
+    private final float[] offsets = new float[COUNT + BRANCHES];
     private final MemorySegment token;
     private final float[] distances = new float[BRANCHES];
 
@@ -44,7 +45,7 @@ final class TokenCentroids {
         for (int branch = 0; branch < BRANCHES; branch++) {
             train(branch, clusters.get(branch).isEmpty() ? List.of(read(COUNT + branch)) : clusters.get(branch));
         }
-        for (int centroid = 0; centroid < COUNT; centroid++) {
+        for (int centroid = 0; centroid < offsets.length; centroid++) {
             offsets[centroid] = space.offset(read(centroid));
         }
     }
@@ -97,22 +98,33 @@ final class TokenCentroids {
         return nearest;
     }
 
-    /** Returns the similarities of each transformed query token to all centroids; see {@link TokenSpace}. */
-    float[][] score(List<float[]> query, Arena arena) {
-        MemorySegment queries = arena.allocate((long) query.size() * vectorBytes, Kernels.ROW_ALIGNMENT_BYTES);
-        for (int q = 0; q < query.size(); q++) {
-            MemorySegment.copy(query.get(q), 0, queries, FLOAT, (long) q * vectorBytes, dimension);
-        }
-        float[][] scores = new float[query.size()][COUNT];
-        float[] products = new float[TILE];
-        for (int first = 0; first < COUNT; first += TILE) {
-            long tile = vectors.address() + (long) first * vectorBytes;
-            for (int q = 0; q < scores.length; q++) {
-                Kernels.dots(queries.address() + (long) q * vectorBytes, tile, vectorBytes, TILE, products);
-                for (int i = 0; i < TILE; i++) {
-                    scores[q][first + i] = products[i] + offsets[first + i];
-                }
+    /**
+     * Returns the similarities of a transformed query token to all centroids; see {@link TokenSpace}. Those of distant branches rarely
+     * give a row its maximum, so they get the similarity of their branch.
+     */
+    float[] score(float[] query, Arena arena) {
+        MemorySegment copy = arena.allocate(vectorBytes, Kernels.ROW_ALIGNMENT_BYTES);
+        MemorySegment.copy(query, 0, copy, FLOAT, 0, dimension);
+        long address = copy.address();
+        float[] branches = score(address, BRANCHES);
+        float[] sorted = branches.clone();
+        Arrays.sort(sorted);
+        float[] scores = new float[COUNT];
+        for (int branch = 0; branch < BRANCHES; branch++) {
+            if (branches[branch] < sorted[BRANCHES - NEAR_BRANCHES]) {
+                Arrays.fill(scores, branch * BRANCHES, (branch + 1) * BRANCHES, branches[branch]);
+            } else {
+                System.arraycopy(score(address, branch), 0, scores, branch * BRANCHES, BRANCHES);
             }
+        }
+        return scores;
+    }
+
+    private float[] score(long query, int branch) {
+        float[] scores = new float[BRANCHES];
+        Kernels.dots(query, branchAddress(branch), vectorBytes, BRANCHES, scores);
+        for (int i = 0; i < BRANCHES; i++) {
+            scores[i] += offsets[branch * BRANCHES + i];
         }
         return scores;
     }

@@ -36,7 +36,9 @@ public final class TokenScorer {
 
         /** Each lane's best centroid gets the largest byte, which shifts the estimates of all rows alike. */
         void prepareCentroids() {
-            float[][] scores = index.centroids().score(tokens, arena);
+            float[][] scores = tokens.stream()
+                    .map(token -> index.centroids().score(token, arena))
+                    .toArray(float[][]::new);
             float[] maxima = new float[scores.length];
             float range = Float.MIN_NORMAL;
             for (int q = 0; q < scores.length; q++) {
