@@ -35,6 +35,9 @@ final class BeamSearch {
     /** Nodes form a remote cluster if their distances are below this fraction of their distance from the query. */
     private static final float REMOTE_CLUSTER_RATIO = 0.6f;
 
+    /** With fewer neighbors in its own cluster, a node has enough edges that lead out of it. */
+    private static final int MIN_TRAPPING_NEIGHBORS = 12;
+
     /** A neighbor that its block rules out in error gets another chance, so a small margin suffices. */
     private static final float BLOCK_STANDARD_ERRORS = 1.4f;
 
@@ -142,7 +145,7 @@ final class BeamSearch {
                 2 * bound, ef * Math.clamp((int) Math.sqrt(bound) / 8, MIN_SAMPLES_PER_EF, MAX_SAMPLES_PER_EF));
         int sampled = 0;
         while (sampled < maxSamples) {
-            remote = hasRemoteResults();
+            remote = hasRemoteResults(MIN_TRAPPING_NEIGHBORS);
             if (!remote) {
                 break;
             }
@@ -265,13 +268,14 @@ final class BeamSearch {
     }
 
     @HotPath
-    private boolean hasRemoteResults() {
-        return isRemoteCluster(0) || isRemoteCluster(Math.min(anchorRank, beam.count()) - 3);
+    private boolean hasRemoteResults(int minNeighbors) {
+        return isRemoteCluster(0, minNeighbors)
+                || isRemoteCluster(Math.min(anchorRank, beam.count()) - 3, minNeighbors);
     }
 
-    /** Returns whether three consecutive candidates are much closer to each other than to the query. */
+    /** Returns whether a candidate is much closer to the next two, and to some of its neighbors, than to the query. */
     @HotPath
-    private boolean isRemoteCluster(int first) {
+    private boolean isRemoteCluster(int first, int minNeighbors) {
         if (first < 0 || first + 3 > beam.count()) {
             return false;
         }
@@ -279,11 +283,24 @@ final class BeamSearch {
         int node = beam.node(first);
         // An inner product query is a point at infinity, which inversion maps to the origin.
         float limit = REMOTE_CLUSTER_RATIO * (scorer.isInnerProduct() ? space.scale(node) : beam.distance(first));
+        if (!(limit > 0 || scorer.isInnerProduct())
+                || !isWithin(node, beam.node(first + 1), limit)
+                || !isWithin(node, beam.node(first + 2), limit)) {
+            return false;
+        }
+        NodeFiles.readSlots(AddressSpace.ALL, nodes.linksAddress(node), slots);
+        int near = 0;
+        for (int slot = 0; slot < MAX_DEGREE && near < minNeighbors; slot++) {
+            int neighbor = NodeFiles.neighborOf(slots[slot]);
+            near += isInBounds(neighbor) && isWithin(node, neighbor, limit) ? 1 : 0;
+        }
+        return near == minNeighbors;
+    }
+
+    @HotPath
+    private boolean isWithin(int node, int other, float limit) {
         nodeDistances.clear();
-        int base = nodeDistances.add(node);
-        return nodeDistances.between(base, nodeDistances.add(beam.node(first + 1))) <= limit
-                && nodeDistances.between(base, nodeDistances.add(beam.node(first + 2))) <= limit
-                && (limit > 0 || scorer.isInnerProduct());
+        return nodeDistances.between(nodeDistances.add(node), nodeDistances.add(other)) <= limit;
     }
 
     /**
@@ -322,7 +339,8 @@ final class BeamSearch {
             }
             offerCandidates(beam.threshold());
         }
-        remote = hasRemoteResults();
+        // Most edges lead to no match, so even a small cluster can trap this search.
+        remote = hasRemoteResults(0);
         return (float) matchingEdges / Math.max(1, edges);
     }
 
