@@ -3,6 +3,8 @@ package io.grape.node;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.common.FaultException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.ErrorHandler;
@@ -42,6 +44,7 @@ final class FatalHandler implements ErrorHandler {
     Throwable stop(Throwable thrown) {
         Throwable cause = thrown.getCause();
         Throwable failure = thrown instanceof AgentTerminationException && cause != null ? cause : thrown;
+        String lostFile = lostDataFile(failure);
         if (diskFullClassifier.isDiskFull(failure)) {
             failure = diskFullClassifier.toFault(ErrorCode.STORAGE_FULL, failure);
         } else if (isMappingFault(failure)) {
@@ -50,6 +53,11 @@ final class FatalHandler implements ErrorHandler {
                             + diskFullClassifier.directory()
                             + " and the free space in the Aeron directory, then restart the node. If the error recurs and"
                             + " no other node has the data, salvage it with 'grape recover'",
+                    failure);
+        } else if (lostFile != null) {
+            failure = FaultException.io(
+                    "the data directory has lost " + lostFile + ", which was deleted, moved or replaced;"
+                            + " put the directory back and restart the node, or rebuild it from its peers or a backup",
                     failure);
         }
         if (firstFailure.compareAndSet(null, failure)) {
@@ -60,6 +68,16 @@ final class FatalHandler implements ErrorHandler {
         }
         stopped.countDown();
         return failure;
+    }
+
+    /** Returns the file in the data directory whose absence caused a failure, if any. */
+    private @Nullable String lostDataFile(@Nullable Throwable failure) {
+        if (failure instanceof NoSuchFileException missing
+                && missing.getFile() != null
+                && Path.of(missing.getFile()).startsWith(diskFullClassifier.directory())) {
+            return missing.getFile();
+        }
+        return failure == null ? null : lostDataFile(failure.getCause());
     }
 
     /** The JVM reports SIGBUS in this form, without the file. */

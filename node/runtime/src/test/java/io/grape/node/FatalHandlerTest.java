@@ -7,6 +7,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -50,6 +51,20 @@ class FatalHandlerTest {
                 .hasMessageContainingAll("/data", "grape recover")
                 .isInstanceOfSatisfying(
                         GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.IO_FAILURE));
+    }
+
+    /** Any thread may be the first to miss a file. */
+    @Test
+    void missingFileOfTheDataDirectoryIsExplainedWhoeverMissesIt() {
+        Throwable lost =
+                new VectorsException(Reason.IO_FAILED, "cannot sync", new NoSuchFileException("/data/collections/0"));
+        Throwable elsewhere =
+                new VectorsException(Reason.IO_FAILED, "cannot read", new NoSuchFileException("/database"));
+
+        assertThat(reportedFailure(lost, AMPLE_FREE_BYTES))
+                .hasMessageContainingAll("/data/collections/0", "deleted, moved or replaced", "put the directory back")
+                .hasCause(lost);
+        assertThat(reportedFailure(elsewhere, AMPLE_FREE_BYTES)).isSameAs(elsewhere);
     }
 
     private static Throwable reportedFailure(Throwable failure, long freeBytes) {
