@@ -71,7 +71,7 @@ public final class FastScan {
     /** Returns the offset of a group in a table. Of two bytes, both low halves come first, so that one vector can hold their entries. */
     @HotPath
     static int entriesOf(int group) {
-        return (group & -4 | (group & 1) << 1 | group >> 1 & 1) * BLOCK_ROWS;
+        return ((group & -4) | (group & 1) << 1 | (group >> 1 & 1)) * BLOCK_ROWS;
     }
 
     /**
