@@ -76,11 +76,19 @@ final class Searcher implements Hits {
         QueryDistance.prepare(column, query);
         distance.setQuery(query);
         largerIsBetter = column.metric().largerIsNearer();
-        topK.reset(k, Float.isNaN(parameters.scoreLimit()) ? Float.POSITIVE_INFINITY : orient(parameters.scoreLimit()));
+        float maxKey = Float.isNaN(parameters.scoreLimit()) ? Float.POSITIVE_INFINITY : orient(parameters.scoreLimit());
+        topK.reset(k, maxKey);
         DenseVectors vectors = begin(parameters);
         if (vectors != null) {
-            collect(vectors, k, parameters);
+            double effort = audit.effort(k, parameters);
+            collect(vectors, k, effort, parameters);
             topK.sort();
+            // A rare hard query, such as an outlier's own vector, barely moves the mean that lowered the ef.
+            if (effort < 1 && effectiveEf > 0 && audit.isUnusual(k, parameters, this)) {
+                topK.reset(k, maxKey);
+                collect(vectors, k, 1, parameters);
+                topK.sort();
+            }
             verifyResults(parameters.meter());
             // A scan that only a high effort made the cheaper plan is audited too, or the effort could never fall
             // again.
@@ -157,7 +165,7 @@ final class Searcher implements Hits {
     }
 
     @HotPath
-    private void collect(DenseVectors vectors, int k, SearchParameters parameters) {
+    private void collect(DenseVectors vectors, int k, double effort, SearchParameters parameters) {
         ExactScorer scorer = exactScorer(vectors);
         GraphQuery graph = graphQuery();
         scorer.begin(parameters);
@@ -171,7 +179,7 @@ final class Searcher implements Hits {
                 graph.searchExactly(query, k, view.size(), parameters, scorer);
             } else {
                 defaultEf = defaultEf(k, indexedRows, parameters.share());
-                int ef = parameters.ef(k, defaultEf, audit.effort(k, parameters));
+                int ef = parameters.ef(k, defaultEf, effort);
                 strategy = graph.search(query, k, ef, view.size(), parameters, scorer);
             }
             effectiveEf = graph.ef();

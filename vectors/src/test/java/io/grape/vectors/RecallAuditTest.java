@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -92,6 +93,39 @@ class RecallAuditTest {
         assertThat(estimate(SearchKind.PLAIN).ef()).isEqualTo(plainEf);
     }
 
+    /** They are too few to move the mean recall, and so the calibration. */
+    @Tag("extended")
+    @Test
+    void rareHardQueriesAmongEasyOnesKeepTheRecallOfTheDefaultEf() {
+        load(0, 12_000);
+        serve(this::nearData, K, parameters, 800);
+        int easyEf = estimate(SearchKind.PLAIN).ef();
+        int found = 0;
+        int cheap = 0;
+
+        try (TestSearcher searcher = new TestSearcher(store.points())) {
+            for (int round = 0; round < 200; round++) {
+                for (int i = 0; i < 100; i++) {
+                    searcher.search(buffer(nearData()), 0, K, parameters);
+                    cheap += searcher.ef() == easyEf ? 1 : 0;
+                }
+                found += found(searcher, farFromData());
+            }
+        }
+
+        assertThat(found / (200.0 * K)).isGreaterThan(0.975);
+        assertThat(cheap).isGreaterThan(200 * 98);
+    }
+
+    private int found(TestSearcher searcher, float[] query) {
+        searcher.search(buffer(query), 0, K, new SearchParameters().exact(true).filter(parameters.filter()));
+        float worst = searcher.score(K - 1);
+        searcher.search(buffer(query), 0, K, parameters);
+        return (int) IntStream.range(0, searcher.count())
+                .filter(rank -> searcher.score(rank) <= worst)
+                .count();
+    }
+
     private void load(int from, int to) {
         for (int id = from; id < to; id++) {
             TestVectors.put(store.points(), id, 1, nearData());
@@ -122,16 +156,10 @@ class RecallAuditTest {
     /** Its searches have no samples taken, so it leaves the calibration as it is. */
     private double recall(Supplier<float[]> queries) {
         int found = 0;
+        parameters.effort(1.001);
         try (TestSearcher searcher = new TestSearcher(store.points())) {
             for (int i = 0; i < 300; i++) {
-                float[] query = queries.get();
-                searcher.search(
-                        buffer(query), 0, K, new SearchParameters().exact(true).filter(parameters.filter()));
-                float worst = searcher.score(K - 1);
-                searcher.search(buffer(query), 0, K, parameters.effort(1.001));
-                for (int rank = 0; rank < searcher.count(); rank++) {
-                    found += searcher.score(rank) <= worst ? 1 : 0;
-                }
+                found += found(searcher, queries.get());
             }
         }
         parameters.effort(1);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * them at once: a cumulative sum of the misses for harder queries (CUSUM; Page, 1954), and the latest block of audits for easier ones.
  *
  * <p>Audits are slow, so a level is in <i>doubt</i> at first, and whenever the scores of the searches drift. Searches then take a
- * cautious effort, until a trial of a few audits has confirmed or replaced the level.
+ * cautious effort, which each miss may raise further, until a trial of a few audits has confirmed or replaced the level.
  */
 public final class Calibration {
     /** A search never takes more than this multiple of the default {@code ef}, nor less than its reciprocal. */
@@ -71,6 +71,7 @@ public final class Calibration {
     private int minEf;
     private long audits;
     private volatile double effort = 1;
+    private volatile double trialEffort;
     private volatile double target;
     private volatile boolean isSettled;
     private volatile boolean hasDrifted = true;
@@ -85,9 +86,17 @@ public final class Calibration {
     @HotPath
     double effort(double wantedRecall) {
         boolean isCautious = hasDrifted || isOnTrial || wantedRecall > target;
-        return isCautious
-                ? Math.max(effort, Math.clamp(HARD_MISS / (1 - wantedRecall), 1, MAX_CAUTIOUS_EFFORT))
-                : effort;
+        if (!isCautious) {
+            return effort;
+        }
+        return Math.max(
+                Math.max(effort, trialEffort), Math.clamp(HARD_MISS / (1 - wantedRecall), 1, MAX_CAUTIOUS_EFFORT));
+    }
+
+    /** Returns whether the score of a result shows that its query is unlike the audited ones. */
+    @HotPath
+    boolean isUnusual(float score) {
+        return drift.isUnusual(score);
     }
 
     /** Records the score of one of a search's results. */
@@ -135,7 +144,8 @@ public final class Calibration {
         int lowestLevel = wantedRecall < HIGH_TARGET ? 0 : MIN_HIGH_LEVEL;
         double excess = remembered.mean(level) - allowed;
         if (isHarder || excess > (remembered.count() < blockAudits ? remembered.margin(level) / 2 : 0)) {
-            moveTo(Math.max(level, Math.min(sufficientLevel(allowed), remembered.lowestProved(allowed))));
+            moveTo(Math.max(
+                    level, Math.min(remembered.lowestWithin(allowed / 2, level), remembered.lowestProved(allowed))));
         } else if (auditsAtLevel >= blockAudits / 2) {
             moveTo(Math.max(lowestLevel, Math.min(level, remembered.lowestProved(allowed))));
         }
@@ -158,6 +168,7 @@ public final class Calibration {
         }
         trial.add(misses, 1);
         isOnTrial = trial.count() < TRIAL_AUDITS;
+        trialEffort = isOnTrial ? Math.max(trialEffort, effortAt(trial.lowestWithin(allowed, level))) : 0;
         boolean hasFailed = !isOnTrial && trial.mean(doubtedLevel) - trial.mean(LEVELS - 1) > TRIAL_TOLERANCE * allowed;
         if (hasFailed) {
             remembered.replaceWith(trial);
@@ -198,15 +209,6 @@ public final class Calibration {
         }
     }
 
-    /** Returns the next level that meets the target with room to spare, or that comes as close as any. */
-    private int sufficientLevel(double allowed) {
-        int next = level;
-        while (remembered.mean(next) > remembered.mean(LEVELS - 1) + allowed / 2) {
-            next++;
-        }
-        return next;
-    }
-
     private void moveTo(int next) {
         if (next != level) {
             level = next;
@@ -222,13 +224,14 @@ public final class Calibration {
     /** Returns what the audits show, or null if there were none. */
     synchronized @Nullable RecallEstimate estimate(int columnId, SearchKind kind) {
         int served = servedLevel();
+        Misses current = isOnTrial ? trial : remembered;
         return audits == 0
                 ? null
                 : new RecallEstimate(
                         columnId,
                         kind,
-                        1 - remembered.mean(served),
-                        Math.min(1, remembered.margin(served)),
+                        1 - current.mean(served),
+                        Math.min(1, current.margin(served)),
                         audits,
                         Math.clamp(Math.round(defaultEf * effort(target)), minEf, SearchPlanner.MAX_EF),
                         isCapped());

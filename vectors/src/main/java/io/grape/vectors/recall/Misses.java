@@ -49,6 +49,15 @@ final class Misses {
         return 2 * Math.sqrt(squares[level] - sums[level] * mean(level) + PRIOR_SQUARES) / count;
     }
 
+    /** Returns the lowest level, from a given one, that misses at most a share more than the highest level does. */
+    int lowestWithin(double share, int first) {
+        int level = first;
+        while (mean(level) > mean(sums.length - 1) + share) {
+            level++;
+        }
+        return level;
+    }
+
     /** Returns the lowest level that misses at most a share even with its margin, or the number of levels if none does. */
     int lowestProved(double allowed) {
         int level = 0;

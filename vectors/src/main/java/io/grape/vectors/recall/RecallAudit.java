@@ -68,17 +68,32 @@ public final class RecallAudit {
     @HotPath
     public void offer(
             DirectBuffer query, int offset, int length, int k, int defaultEf, SearchParameters parameters, Hits hits) {
-        RowFilter filter = parameters.filter();
-        boolean isCalibrated = parameters.recallTarget() != SearchParameters.NO_TARGET
-                && parameters.ef() == SearchParameters.DEFAULT_EF
-                && parameters.effort() == 1;
-        if (isCalibrated && (filter == null || filter.isExact())) {
-            int kind = SearchKind.of(k, filter != null).ordinal();
-            if (hits.count() > 0) {
-                calibrations[kind].observe(hits.score(Math.min(OBSERVED_RANK, hits.count()) - 1));
-            }
+        if (isCalibrated(parameters)) {
+            int kind = SearchKind.of(k, parameters.filter() != null).ordinal();
+            calibrations[kind].observe(observedScore(hits));
             samples[kind].offer(query, offset, length, k, defaultEf, parameters, !calibrations[kind].isSettled());
         }
+    }
+
+    /** Returns whether a search is unlike those that its {@link #effort} was measured on. */
+    @HotPath
+    public boolean isUnusual(int k, SearchParameters parameters, Hits hits) {
+        return isCalibrated(parameters)
+                && calibrations[SearchKind.of(k, parameters.filter() != null).ordinal()].isUnusual(observedScore(hits));
+    }
+
+    @HotPath
+    private static boolean isCalibrated(SearchParameters parameters) {
+        RowFilter filter = parameters.filter();
+        return parameters.recallTarget() != SearchParameters.NO_TARGET
+                && parameters.ef() == SearchParameters.DEFAULT_EF
+                && parameters.effort() == 1
+                && (filter == null || filter.isExact());
+    }
+
+    @HotPath
+    private static float observedScore(Hits hits) {
+        return hits.count() > 0 ? hits.score(Math.min(OBSERVED_RANK, hits.count()) - 1) : Float.NaN;
     }
 
     /** Returns whether a sample awaits its audit; with {@code isUrgent}, one whose calibration has not settled. */

@@ -20,8 +20,12 @@ final class ScoreDrift {
     /** Traffic that keeps drifting without harm soon raises no more alarms. */
     private static final double TOLERANCE_GROWTH = 1.25;
 
+    private static final double UNUSUAL_DEVIATIONS = 3;
+
     private final AtomicBoolean isInUse = new AtomicBoolean();
     private volatile double tolerance = MIN_TOLERANCE;
+    private volatile double usualScore;
+    private volatile double usualDeviation = Double.POSITIVE_INFINITY;
     private int count;
     private double recent;
     private double mean;
@@ -41,12 +45,22 @@ final class ScoreDrift {
         double allowed = tolerance;
         boolean hasDrifted =
                 count >= MIN_BASELINE_SEARCHES && (recent - mean) * (recent - mean) > allowed * allowed * variance;
+        if (count >= MIN_BASELINE_SEARCHES) {
+            usualScore = mean;
+            usualDeviation = Math.sqrt(variance);
+        }
         if (hasDrifted) {
             count = 0;
             tolerance = allowed * TOLERANCE_GROWTH;
         }
         isInUse.set(false);
         return hasDrifted;
+    }
+
+    /** Returns whether one score is far from the earlier ones. */
+    @HotPath
+    boolean isUnusual(float score) {
+        return Math.abs(score - usualScore) > UNUSUAL_DEVIATIONS * usualDeviation;
     }
 
     /** Restores the full sensitivity, because a drift has lowered the recall. */

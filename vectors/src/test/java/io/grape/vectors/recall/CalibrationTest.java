@@ -86,6 +86,27 @@ class CalibrationTest {
         }
     }
 
+    /** A busy node can need minutes for the audits of a trial. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+    void theFirstAuditsOfMuchHarderQueriesRaiseTheEffortAndShowInTheEstimate(int seed) {
+        random = new Random(seed);
+        audit(EASY, 0.99, 3_000);
+        observe(0, 5_000);
+        observe(-1, 100);
+        double harder = 1.5 * HARD;
+
+        audit(harder, 0.99, 1);
+        assertThat(calibration.estimate(0, SearchKind.PLAIN).margin()).isGreaterThan(0.1);
+        double misses = 0;
+        for (int i = 1; i < 32; i++) {
+            misses += miss(harder, calibration.effort(0.99));
+            audit(harder, 0.99, 1);
+        }
+
+        assertThat(misses / 31).isLessThan(0.02);
+    }
+
     @Test
     void harmlessDriftsSoonStopRaisingTheEffort() {
         audit(EASY, 0.99, 3_000);
