@@ -17,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 @Command(
         name = "alter",
         description = {
-            "Changes a collection's vectors, indexes, expiry, default ef or metadata.",
+            "Changes a collection's vectors, indexes, expiry, recall target, default ef or metadata.",
             "All changes are applied as one step, removals first."
         },
         footer = {
