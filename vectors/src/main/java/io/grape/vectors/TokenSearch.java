@@ -121,10 +121,11 @@ final class TokenSearch implements Hits {
     /** Returns the best of some covered rows, and adds to {@code unknown} those whose codes are newer than the snapshot. */
     private List<BestRows.Scored> candidates(
             TokenIndex index, RoaringBitmap rows, RoaringBitmap unknown, TokenScorer scorer, double effort) {
-        int limit = CANDIDATES_PER_EF * ef;
-        // The shortlist costs the most, so it shrinks faster than the ef, which a high recall target keeps at a
-        // quarter.
-        int shortlist = (int) (Math.clamp(SHORTLIST_PER_CANDIDATE * effort, 1, SHORTLIST_PER_CANDIDATE) * limit);
+        // Only a hard query reads all candidates, so more of them cost an easy one little.
+        int limit = (int) Math.min(rows.getCardinality() + 1.0, CANDIDATES_PER_EF * ef * Math.max(1, effort));
+        // The shortlist costs the most, so it shrinks faster than the ef, which a high target keeps at a quarter.
+        int shortlist = (int)
+                (Math.clamp(SHORTLIST_PER_CANDIDATE * effort, 1, SHORTLIST_PER_CANDIDATE) * CANDIDATES_PER_EF * ef);
         double tokensPerRow = (double) index.coverage().tokens()
                 / Math.max(1, index.coverage().rows());
         double savedRows = Math.min(view.size(), rows.getCardinality()) * (1 - CENTROID_COST_PER_TOKEN) - shortlist;

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +31,6 @@ import org.roaringbitmap.RoaringBitmap;
 class TokenSearchTest {
     private static final int K = 10;
     private static final int ROWS = 2_100;
-    private static final int WORDS = 500;
 
     /** Only a point with a dense vector keeps its row when its multi-vector changes. */
     private static final Column DENSE = Column.dense(1, 1, Metric.DOT);
@@ -41,6 +41,7 @@ class TokenSearchTest {
     @TempDir
     Path directory;
 
+    private int words = 500;
     private Column column;
     private VectorCollection collection;
     private PointStore store;
@@ -154,6 +155,22 @@ class TokenSearchTest {
                 .isBetween(40_001L, 65_000L);
     }
 
+    /** On a busy node, an audit of a multi-vector search can be many seconds away. */
+    @Tag("extended")
+    @Test
+    void queriesThatShareNoWordWithAnyRowComeCloseToTheTargetWithoutAudits() {
+        words = Integer.MAX_VALUE;
+        open(64, Metric.COSINE, Datatype.FLOAT32);
+        IntStream.range(0, 5_000).forEach(id -> store.put(point(id).putMulti(column, document(16)), true));
+        store.publish();
+        drain();
+        parameters.recallTarget(0.99);
+
+        assertThat(DoubleStream.generate(() -> recall(8)).limit(5).average().orElseThrow())
+                .isGreaterThan(0.98);
+        assertThat(hits.isExact()).isFalse();
+    }
+
     private void open(int dimension, Metric metric, Datatype datatype) {
         column = new Column(0, Column.Kind.MULTI, dimension, metric, datatype);
         store = TestStores.open(PointStoreConfig.of(directory, List.of(column, DENSE), 1L << 32));
@@ -215,7 +232,7 @@ class TokenSearchTest {
     private float[][] document(int tokens) {
         float[][] document = new float[tokens][column.dimension()];
         for (float[] token : document) {
-            Random word = new Random(random.nextInt(WORDS) * 7_919L);
+            Random word = new Random(random.nextInt(words) * 7_919L);
             for (int i = 0; i < token.length; i++) {
                 double value = word.nextGaussian() + 0.5 * random.nextGaussian();
                 token[i] = column.datatype() == Datatype.UINT8
