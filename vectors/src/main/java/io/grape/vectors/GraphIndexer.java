@@ -1,6 +1,7 @@
 package io.grape.vectors;
 
 import io.grape.platform.Counters;
+import io.grape.platform.HotPath;
 import io.grape.vectors.graph.GraphCounter;
 import io.grape.vectors.graph.GraphInserter;
 import io.grape.vectors.graph.GraphMaintenance;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * insertion takes a fraction of a millisecond. Searches use the graph for indexed rows and scan the rest, so they
  * stay correct when indexing falls behind.
  *
- * <p>Each row is inserted as of the sequence number that appended it. Until deleted nodes are removed, the graph
+ * <p>Each row is inserted as of the sequence number that appended it. Until deleted nodes are removed or thousands of rows wait, the graph
  * therefore does not depend on when the indexer is scheduled. With additional threads ({@link #newWorker}), the edges
  * depend on how the threads interleave.
  */
@@ -110,6 +111,37 @@ public final class GraphIndexer implements ColumnIndexer {
         }
     }
 
+    /**
+     * Returns whether it pays to wait for more rows, because the next ones would be indexed in bulk, and a larger batch costs less per
+     * row. Thread-safe.
+     */
+    public boolean gainsByWaiting() {
+        return graph.isBetweenBatches()
+                && !store.isCompactionTarget()
+                && !store.isRestoringGraph(storeGraph.rows().column());
+    }
+
+    /**
+     * Only quantizes unindexed rows, so that searches can sweep them. Must not be called on a worker.
+     *
+     * @return the work count
+     */
+    public int quantizeBacklog() {
+        store.enter(pin);
+        try {
+            expectSearches();
+            return graph.signs().doWork();
+        } finally {
+            pin.leave();
+        }
+    }
+
+    /** Returns the number of rows of the {@link #backlog} that searches can sweep. Thread-safe. */
+    @HotPath
+    public int quantizedRows() {
+        return Math.max(0, graph.signs().end() - graph.indexedAcquire());
+    }
+
     private @Nullable GraphTransfer transfer() {
         return store.graphTransfers().isEmpty()
                 ? null
@@ -187,10 +219,7 @@ public final class GraphIndexer implements ColumnIndexer {
         if (maintenance != null && maintenance.isVerifying()) {
             return false;
         }
-        int indexedRows = graph.indexedAcquire();
-        int quantizedRows = indexedRows < READINESS_THRESHOLD_ROWS
-                ? 0
-                : Math.max(0, graph.signs().end() - indexedRows);
+        int quantizedRows = graph.indexedAcquire() < READINESS_THRESHOLD_ROWS ? 0 : quantizedRows();
         return backlog() - quantizedRows <= READINESS_THRESHOLD_ROWS;
     }
 
@@ -205,10 +234,12 @@ public final class GraphIndexer implements ColumnIndexer {
         return graph.indexedAcquire();
     }
 
-    /** Returns {@link #indexedRows} plus the maintenance work as an equivalent number of rows. Thread-safe. */
+    /** Returns {@link #indexedRows} plus the work of maintenance and batches as an equivalent number of rows. Thread-safe. */
     @Override
     public long progress() {
-        return indexedRows() + counters().get(GraphCounter.MAINTAINED_NODES) / MAINTAINED_NODES_PER_INSERTION;
+        long otherWork =
+                counters().get(GraphCounter.MAINTAINED_NODES) + counters().get(GraphCounter.BATCH_WORK);
+        return indexedRows() + otherWork / MAINTAINED_NODES_PER_INSERTION;
     }
 
     /** Returns the work that all indexers have done on the graph. Thread-safe. */

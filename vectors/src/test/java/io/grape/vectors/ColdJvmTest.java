@@ -166,7 +166,7 @@ class ColdJvmTest {
                     Kernels.dots(zeros, zeros, bytes, 4 * count, floats);
                     Kernels.squaredDistances(zeros, zeros, bytes, 4 * count, floats);
                     Kernels.int4Query(zeros, bytes, codes, 64, count, ints);
-                    Kernels.int4Pair(zeros, zeros, zeros, bytes);
+                    Kernels.int4Weights(zeros, zeros, bytes, zeros);
                     Kernels.bitPlanes(zeros, bytes, codes, count, ints);
                     Kernels.maxSim(count % 3, zeros, zeros, bytes / 64 + count, 1 + count % 4, maxima[count % 2]);
                     int size = 1 << count % 13;

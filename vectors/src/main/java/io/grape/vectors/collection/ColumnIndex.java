@@ -25,9 +25,11 @@ import org.slf4j.LoggerFactory;
 final class ColumnIndex {
     private static final Logger LOGGER = LoggerFactory.getLogger(ColumnIndex.class);
 
+    /** Limits a backlog of short vectors to a few minutes of indexing. */
+    private static final int MIN_QUANTIZED_ROW_BYTES = 128;
+
     private final PointStore store;
     private final IndexConfig config;
-    private final long maxBacklogRows;
     private final Column column;
     private final Consumer<VectorsException> corruptionHandler;
     private final RecallAuditor auditor;
@@ -49,7 +51,6 @@ final class ColumnIndex {
         this.store = store;
         this.config = config;
         this.auditor = new RecallAuditor(store, column);
-        this.maxBacklogRows = config.maxUnindexedBytes() / DenseVectors.strideBytes(column);
         this.state = config.enabled() ? IndexState.SMALL : IndexState.OFF;
     }
 
@@ -127,7 +128,21 @@ final class ColumnIndex {
     /** Returns whether the writer should wait for indexing to catch up. */
     @HotPath
     boolean isBacklogFull() {
-        return backlogRows() > maxBacklogRows;
+        return backlogScanBytes() > config.maxUnindexedBytes();
+    }
+
+    /** Returns how much of the backlog each search reads: a bit per dimension of the quantized rows, and the vectors of the others. */
+    @HotPath
+    private long backlogScanBytes() {
+        long rows = backlogRows();
+        long quantized = indexer instanceof GraphIndexer graph ? Math.min(rows, graph.quantizedRows()) : 0;
+        return quantized * quantizedRowBytes() + (rows - quantized) * DenseVectors.strideBytes(column);
+    }
+
+    @HotPath
+    private int quantizedRowBytes() {
+        return Math.min(
+                DenseVectors.strideBytes(column), Math.max(MIN_QUANTIZED_ROW_BYTES, column.dimension() / Byte.SIZE));
     }
 
     /** Returns the number of rows covered by the graph, or 0 if there is no graph. */
@@ -144,8 +159,8 @@ final class ColumnIndex {
         return current == null ? 0 : current.progress();
     }
 
-    long remappedNodes() {
-        return indexer instanceof GraphIndexer graph ? graph.counters().get(GraphCounter.REMAPPED_NODES) : 0;
+    long count(GraphCounter counter) {
+        return indexer instanceof GraphIndexer graph ? graph.counters().get(counter) : 0;
     }
 
     /** Returns the size of the vectors waiting to be indexed; see {@link #backlogRows}. */
@@ -186,6 +201,21 @@ final class ColumnIndex {
         return isRemapping
                 ? !policy.shouldYield()
                 : policy.mayIndex(backlogBytes(), config.maxUnindexedBytes()) || isRestoring();
+    }
+
+    /** Returns whether rows that {@link #mayIndex} should only be quantized for now, so that more of them form one batch. */
+    boolean awaitsBatch(IndexingPolicy policy) {
+        return state == IndexState.BUILDING
+                && indexer instanceof GraphIndexer graph
+                && policy.expectsMoreRows(
+                        graph.quantizedRows() * (long) quantizedRowBytes(), config.maxUnindexedBytes())
+                && !isBacklogFull()
+                && graph.gainsByWaiting();
+    }
+
+    /** Calls {@link GraphIndexer#quantizeBacklog}. Builder thread only. */
+    int quantizeBacklog() {
+        return checkpointIfRequested() + (indexer instanceof GraphIndexer graph ? graph.quantizeBacklog() : 0);
     }
 
     /** Returns {@link PointStore#isRestoringGraph}, or false if the column needs no graph or cannot get one. */
@@ -323,7 +353,7 @@ final class ColumnIndex {
                     "Indexing backlog full, delaying writes: directory={} unindexedRows={}",
                     store.directory(),
                     backlogRows());
-        } else if (backlogWarningLogged && backlogRows() <= maxBacklogRows / 2) {
+        } else if (backlogWarningLogged && backlogScanBytes() <= config.maxUnindexedBytes() / 2) {
             backlogWarningLogged = false;
             LOGGER.info("Indexing caught up: directory={} unindexedRows={}", store.directory(), backlogRows());
         }

@@ -132,6 +132,9 @@ public final class IndexBuilder implements Agent {
         if (index.backlogRows() == 0) {
             return index.buildWork(MAINTENANCE_STEPS_PER_CYCLE);
         }
+        if (index.awaitsBatch(policy)) {
+            return index.quantizeBacklog();
+        }
         if (expectsSearches) {
             index.expectSearches();
         }

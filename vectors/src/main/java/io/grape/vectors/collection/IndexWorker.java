@@ -53,7 +53,10 @@ public final class IndexWorker implements Agent {
         }
         int workCount = 0;
         for (ColumnIndex index : current) {
-            if (index.hasGraph() && index.backlogRows() >= MIN_BACKLOG_ROWS && index.mayIndex(policy)) {
+            if (index.hasGraph()
+                    && index.backlogRows() >= MIN_BACKLOG_ROWS
+                    && index.mayIndex(policy)
+                    && !index.awaitsBatch(policy)) {
                 workCount += indexRows(index);
             }
         }

@@ -14,6 +14,15 @@ public interface IndexingPolicy {
      */
     boolean mayIndex(long unindexedBytes, long maxUnindexedBytes);
 
+    /**
+     * Returns whether a backlog that has been quantized should grow further before it is indexed.
+     *
+     * @param quantizedBytes how much of it a search would read
+     */
+    default boolean expectsMoreRows(long quantizedBytes, long maxUnindexedBytes) {
+        return false;
+    }
+
     /** Returns whether work that no search depends on should pause, because clients are delayed. */
     default boolean shouldYield() {
         return false;

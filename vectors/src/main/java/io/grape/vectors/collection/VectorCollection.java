@@ -2,6 +2,7 @@ package io.grape.vectors.collection;
 
 import io.grape.platform.HotPath;
 import io.grape.vectors.PointStore;
+import io.grape.vectors.graph.GraphCounter;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.tokens.TokenIndex;
@@ -126,7 +127,12 @@ public final class VectorCollection implements AutoCloseable {
 
     /** Returns the number of graph nodes that a compaction has remapped into this collection since it was opened. */
     public long remappedNodes() {
-        return sum(ColumnIndex::remappedNodes);
+        return sum(index -> index.count(GraphCounter.REMAPPED_NODES));
+    }
+
+    /** Returns a number that grows while rows are prepared for indexing in bulk, during which the backlog does not shrink. */
+    public long batchWork() {
+        return sum(index -> index.count(GraphCounter.BATCH_WORK));
     }
 
     /** Returns whether the writer should wait for indexing to catch up. */

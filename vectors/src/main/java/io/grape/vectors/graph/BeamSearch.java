@@ -83,6 +83,7 @@ final class BeamSearch {
     private int maxCopies;
     private int anchorRank;
     private int minExpansions;
+    private int maxDepth = Integer.MAX_VALUE;
     private float terminationFactor;
     private boolean exact;
     private boolean remote;
@@ -154,6 +155,30 @@ final class BeamSearch {
             // A switch to exact distances discards the samples that were ranked by estimate.
             sampled = converge() ? 0 : end;
         }
+    }
+
+    /**
+     * Like {@link #run}, but starts from nodes that are known to be near, and ends once the best {@code depth} are expanded.
+     *
+     * @return false if the results are too few or too uncertain to replace those of a whole search
+     */
+    @HotPath
+    boolean refine(int nodeBound, int[] hints, int depth) {
+        bound = nodeBound;
+        exact = false;
+        remote = false;
+        reset();
+        for (int hint : hints) {
+            addIfLinked(hint);
+        }
+        offerSeeds();
+        maxDepth = depth;
+        boolean hasMore = true;
+        while (hasMore && estimatesSeparateCandidates()) {
+            hasMore = expand();
+        }
+        maxDepth = Integer.MAX_VALUE;
+        return beam.count() == ef && estimatesSeparateCandidates() && !hasRemoteResults(MIN_TRAPPING_NEIGHBORS);
     }
 
     /** Expands candidates until the search terminates. Returns whether it switched to exact distances. */
@@ -244,7 +269,7 @@ final class BeamSearch {
     /** Tests the termination condition, ignoring differences within the quantization error. */
     @HotPath
     private boolean isFinishedAt(int position) {
-        if (position == beam.count()) {
+        if (position == beam.count() || position >= maxDepth) {
             return true;
         }
         if (position < minExpansions || remote) {

@@ -4,11 +4,11 @@ import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 
 /**
- * Writes the quantized codes of rows before they are inserted into the graph, so that searches can score unindexed
+ * Writes the quantized codes of rows before they are inserted into the graph, so that searches and batches can compare unindexed
  * rows cheaply.
  *
- * <p>Encoding is deterministic, so the inserter later rewrites identical bytes and concurrent searches are
- * unaffected. Used only by the builder thread, which must hold a reader pin.
+ * <p>Encoding is deterministic, so threads that write the same code do not disturb each other or a search.
+ * Not thread-safe. The caller must hold a reader pin.
  */
 final class EagerCodeWriter {
     private final VectorGraph graph;
@@ -26,18 +26,17 @@ final class EagerCodeWriter {
     }
 
     /**
-     * Writes the codes of the live rows from {@code first} up to {@code end}. Requires at least one indexed row.
+     * Writes the missing codes of the rows from {@code first} up to {@code end} that are live at a sequence number. Requires at least one indexed row.
      *
      * @return false if the disk or the budget is full; the inserter reports the error when it reaches that node
      */
-    boolean write(int first, int end) {
+    boolean write(int first, int end, long sequence) {
         if (!reserve(end)) {
             return false;
         }
-        long sequence = rows.sequence();
         for (int row = first; row < end; row++) {
-            rows.readAhead(row);
-            if (rows.isLiveAt(row, sequence)) {
+            if (rows.isLiveAt(row, sequence) && !nodes.hasCodeAcquire(row)) {
+                rows.readAhead(row);
                 space.copy(row, vector);
                 graph.transform().apply(vector);
                 nodes.writeCode(row, vector, space.distanceOffset(row));

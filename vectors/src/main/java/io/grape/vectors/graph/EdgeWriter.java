@@ -30,15 +30,13 @@ final class EdgeWriter {
     private final NodeLocks locks;
     private final RowVectors rows;
     private final NeighborSelector selector;
-    private final NodeDistances distances;
     private final int[] neighbors = new int[MAX_DEGREE];
 
     EdgeWriter(NodeFiles nodes, NodeLocks locks, RowVectors rows) {
         this.nodes = nodes;
         this.locks = locks;
         this.rows = rows;
-        this.distances = new NodeDistances(nodes, rows);
-        this.selector = new NeighborSelector(distances);
+        this.selector = new NeighborSelector(new NodeDistances(nodes, rows));
     }
 
     /** Writes the neighbor list of a new node. */
@@ -125,28 +123,21 @@ final class EdgeWriter {
         return nodes.anchorOf(to) != from && nodes.removeInEdgeUnlessLast(to);
     }
 
+    /** Requires that {@link #neighbors} holds the list, which is full. */
     @HotPath
     private boolean addWithPruning(int from, int to, boolean required) {
         MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(from)];
         long links = nodes.linksOffset(from);
-        distances.prefetch(from);
-        for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            distances.prefetch(nodes.neighbor(memory, links, slot));
-        }
-
         selector.reset(from);
         selector.add(to);
-        for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            selector.add(nodes.neighbor(memory, links, slot));
+        for (int neighbor : neighbors) {
+            selector.add(neighbor);
         }
         selector.select(Integer.toUnsignedLong(nodes.diverseSlots(from)) << 1);
-        int diverseSlots = -1;
-        for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = nodes.neighbor(memory, links, slot);
-            if (!selector.isSelected(neighbor)) {
-                NodeFiles.setEdgeRelease(memory, links, slot, neighbor, true);
-                diverseSlots &= ~(1 << slot);
-            }
+        int diverseSlots = (int) (selector.diverseCandidates() >>> 1);
+        for (int pruned = ~diverseSlots; pruned != 0; pruned &= pruned - 1) {
+            int slot = Integer.numberOfTrailingZeros(pruned);
+            NodeFiles.setEdgeRelease(memory, links, slot, neighbors[slot], true);
         }
         nodes.setDiverseSlots(from, diverseSlots);
         if (!selector.isSelected(to) && !required) {

@@ -46,6 +46,12 @@ public final class GraphInserter implements AutoCloseable {
     /** Allows for the rows that are deleted or have no vector. */
     private static final int MAX_RANDOM_DRAWS = 64;
 
+    /** Number of candidates for the neighbors of a node that has hints. */
+    private static final int HINTED_CANDIDATES = 80;
+
+    /** One node in this many ignores its hints, because only a whole search gives a {@link DistanceGrowth} sample. */
+    private static final int SAMPLE_INTERVAL = 127;
+
     private final VectorGraph graph;
     private final NodeFiles nodes;
     private final RowVectors rows;
@@ -55,7 +61,11 @@ public final class GraphInserter implements AutoCloseable {
     private final EdgeWriter writer;
     private final ListRepair repair;
     private final int[] batch = new int[Consolidation.NODES_PER_STEP];
+    private final int[] hints = new int[Batch.HINTS];
     private final int efConstruction;
+
+    /** The sample that stands in for those of nodes with hints. */
+    private double batchGrowthSample = DistanceGrowth.NO_SAMPLE;
 
     /** The {@link DistanceGrowth} sample from the last insertion. */
     private double growthSample;
@@ -80,16 +90,17 @@ public final class GraphInserter implements AutoCloseable {
     }
 
     /**
-     * Inserts the next row, as of the sequence number given by {@link VectorGraph#insertSequence}.
+     * Inserts the next row, as of the sequence number given by {@link VectorGraph#insertSequence}, or runs a step of the {@link Batch} that must precede it.
      *
-     * @return whether a row was available
+     * @return whether there was such work
      * @throws io.grape.vectors.model.VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, leaving the
      *     graph unchanged
      */
     public boolean insertNext() {
         int node = graph.claim(this);
         if (node < 0) {
-            return false;
+            Batch pending = graph.batch();
+            return pending != null && pending.step();
         }
         long sequence = graph.insertSequence(node);
         boolean live = rows.isLiveAt(node, sequence);
@@ -120,9 +131,10 @@ public final class GraphInserter implements AutoCloseable {
         return graph.consolidation().step(this, batch);
     }
 
-    /** Recomputes a node's code from its row. */
+    /** Recomputes a node's code from its row, which becomes the query. */
     void reencode(int node) {
         if (rows.hasVector(node)) {
+            setQuery(node);
             writeCode(node);
         }
     }
@@ -130,9 +142,18 @@ public final class GraphInserter implements AutoCloseable {
     @HotPath
     private void insert(int node, long sequence) {
         graph.counters().increment(GraphCounter.INSERTIONS);
-        writeCode(node);
-        selectNeighbors(node, sequence, efConstruction);
-        growthSample = DistanceGrowth.sample(search.beam());
+        setQuery(node);
+        if (!nodes.hasCodeAcquire(node)) {
+            writeCode(node);
+        }
+        if (node % SAMPLE_INTERVAL != 0 && selectNeighborsByHints(node, sequence)) {
+            graph.counters().increment(GraphCounter.HINTED_INSERTIONS);
+            growthSample = batchGrowthSample;
+        } else {
+            selectNeighbors(node, sequence, efConstruction);
+            growthSample = DistanceGrowth.sample(search.beam());
+            batchGrowthSample = node % SAMPLE_INTERVAL == 0 ? growthSample : batchGrowthSample;
+        }
         writer.writeNew(node, selector);
         writer.anchor(node, selector);
         addReverseEdges(node);
@@ -156,7 +177,9 @@ public final class GraphInserter implements AutoCloseable {
                 || !nodes.hasNeighbors(old)) {
             return false;
         }
-        writeCode(node);
+        if (!nodes.hasCodeAcquire(node)) {
+            reencode(node);
+        }
         writer.succeed(old, node);
         followSuccessors(node, sequence);
         repair(node, removedSequence);
@@ -245,10 +268,9 @@ public final class GraphInserter implements AutoCloseable {
         return added;
     }
 
-    /** Writes a node's code and sets its vector as the query for the next search. */
+    /** Writes the code of the node that is the query. */
     @HotPath
     private void writeCode(int node) {
-        setQuery(node);
         nodes.writeCode(node, scorer.vector(), scorer.space().distanceOffset(node));
     }
 
@@ -267,7 +289,7 @@ public final class GraphInserter implements AutoCloseable {
     void reinsert(int node, long sequence) {
         graph.counters().increment(GraphCounter.INSERTIONS);
         // The code is missing if the row was skipped as deleted but is live in the recovered state.
-        writeCode(node);
+        reencode(node);
         relink(node, sequence, efConstruction);
     }
 
@@ -293,6 +315,28 @@ public final class GraphInserter implements AutoCloseable {
             search.ignoreDeleted(0);
             search.run(graph.claimed());
         }
+        selectFromResults(node, sequence);
+    }
+
+    /** Like {@link #selectNeighbors}, but returns false unless a batch has hints for the node, and they suffice. */
+    @HotPath
+    private boolean selectNeighborsByHints(int node, long sequence) {
+        Batch current = graph.batch();
+        if (current == null || !current.needsHints(node)) {
+            return false;
+        }
+        current.copyHints(node, hints);
+        search.configure(Math.min(efConstruction, HINTED_CANDIDATES), MAX_DEGREE, MAX_COPIES, WorkMeter.UNLIMITED);
+        search.ignoreDeleted(graph.consolidation().sequence());
+        if (!search.refine(graph.claimed(), hints, current.searchDepth())) {
+            return false;
+        }
+        selectFromResults(node, sequence);
+        return true;
+    }
+
+    @HotPath
+    private void selectFromResults(int node, long sequence) {
         int resultCount = Math.min(MAX_CANDIDATES, search.beam().count());
         selector.reset(node);
         addSearchResults(resultCount, node, sequence, true);

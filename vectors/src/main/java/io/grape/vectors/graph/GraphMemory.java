@@ -15,6 +15,9 @@ final class GraphMemory {
     /** For {@link NeighborBlocks}, which the kernel cannot evict. */
     static final GraphMemory NEIGHBOR_BLOCKS = new GraphMemory(TOTAL_BYTES / 16);
 
+    /** For the {@link Batch} of each graph that has one. */
+    static final GraphMemory BATCHES = new GraphMemory(TOTAL_BYTES / 16);
+
     private long freeBytes;
 
     GraphMemory(long bytes) {

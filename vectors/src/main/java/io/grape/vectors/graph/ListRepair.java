@@ -29,6 +29,7 @@ final class ListRepair {
     private final int[] before = new int[MAX_DEGREE];
     private final int[] after = new int[MAX_DEGREE];
     private final int[] candidates = new int[MAX_DEGREE];
+    private final int[] candidateMembers = new int[MAX_DEGREE];
     private final float[] candidateDistances = new float[MAX_DEGREE];
     private final int[] members = new int[MAX_DEGREE];
     private final float[] lengths = new float[MAX_DEGREE];
@@ -80,7 +81,6 @@ final class ListRepair {
             int neighbor = source.neighbor(AddressSpace.ALL, links, slot);
             int candidate = neighbor < 0 ? -1 : mapping.applyAsInt(neighbor);
             if (candidate >= 0 && candidate != node && !contains(candidate)) {
-                distances.prefetch(candidate);
                 candidates[count++] = candidate;
             }
         }
@@ -93,16 +93,15 @@ final class ListRepair {
         if (count == 0) {
             return;
         }
-        int firstMember = 0;
         for (int i = 0; i < count; i++) {
-            int member = distances.add(candidates[i]);
-            firstMember = member - i;
-            candidateDistances[i] = distances.between(0, member);
+            candidateMembers[i] = distances.add(candidates[i]);
         }
+        distances.prefetch(candidateMembers[0]);
+        distances.from(0, candidateMembers, count, candidateDistances);
         int nearest = nearestCandidate(count);
         for (int attempt = 0; attempt < Math.min(count, MAX_ATTEMPTS) && !isEvictable(slot); attempt++) {
             int next = nearestCandidate(count);
-            if (isDiverse(firstMember + next, candidateDistances[next])) {
+            if (isDiverse(candidateMembers[next], candidateDistances[next])) {
                 after[slot] = candidates[next];
                 return;
             }

@@ -28,7 +28,19 @@ final class NeighborSelector {
 
     private int[] nodes = new int[64];
 
+    /** Each key is a distance from the base node, followed by the index of a candidate. */
     private long[] order = new long[64];
+
+    /** The members of {@link #distances} that are yet to be selected or pruned, nearest first. */
+    private int[] pending = new int[64];
+
+    private float[] pendingDistances = new float[64];
+    private int[] others = new int[64];
+    private float[] computed = new float[64];
+
+    /** The selected members that were known to be diverse, and so have not been compared with the later ones. */
+    private final int[] uncompared = new int[NodeLayout.MAX_DEGREE];
+
     private int count;
     private final int[] selected = new int[NodeLayout.MAX_DEGREE];
     private final int[] selectedCandidates = new int[NodeLayout.MAX_DEGREE];
@@ -56,9 +68,7 @@ final class NeighborSelector {
         if (count == nodes.length) {
             grow();
         }
-        float distance = distances.between(0, distances.add(node));
-        // Non-negative floats have the same order as their bit patterns.
-        order[count] = (long) Float.floatToRawIntBits(distance) << 32 | count;
+        pending[count] = distances.add(node);
         nodes[count++] = node;
     }
 
@@ -89,7 +99,7 @@ final class NeighborSelector {
         return false;
     }
 
-    /** Selects up to {@link NodeLayout#MAX_DEGREE} diverse candidates. */
+    /** Selects up to {@link NodeLayout#MAX_DEGREE} diverse candidates. Call it once after each {@link #reset}. */
     @HotPath
     void select() {
         select(0);
@@ -102,17 +112,66 @@ final class NeighborSelector {
      */
     @HotPath
     void select(long knownDiverse) {
-        sortByDistance();
+        rankCandidates();
         selectedCount = 0;
-        for (int i = 0; i < count && selectedCount < NodeLayout.MAX_DEGREE; i++) {
-            int candidate = (int) order[i];
-            float distance = Float.intBitsToFloat((int) (order[i] >>> 32));
-            if (isDiverse(candidate, distance, (knownDiverse & 1L << candidate) == 0 ? 0 : knownDiverse)) {
-                selectedCandidates[selectedCount] = candidate;
-                selected[selectedCount++] = nodes[candidate];
+        int uncomparedCount = 0;
+        for (int next = 0, end = count; next < end && selectedCount < NodeLayout.MAX_DEGREE; next++) {
+            int member = pending[next];
+            float distance = pendingDistances[next];
+            if (distance == 0 && selectedCount >= MAX_DUPLICATES) {
+                continue;
             }
+            if ((knownDiverse & 1L << (member - 1)) != 0) {
+                uncompared[uncomparedCount++] = member;
+            } else if (isPrunedBy(uncomparedCount, member, distance)) {
+                continue;
+            } else {
+                end = pruneBy(member, next + 1, end);
+            }
+            selectedCandidates[selectedCount] = member - 1;
+            selected[selectedCount++] = nodes[member - 1];
         }
         diverseCount = selectedCount;
+    }
+
+    @HotPath
+    private void rankCandidates() {
+        distances.prefetch(0);
+        distances.from(0, pending, count, computed);
+        for (int i = 0; i < count; i++) {
+            // Non-negative floats have the same order as their bit patterns.
+            order[i] = (long) Float.floatToRawIntBits(computed[i]) << 32 | i;
+        }
+        sortByDistance();
+        for (int i = 0; i < count; i++) {
+            pending[i] = (int) order[i] + 1;
+            pendingDistances[i] = Float.intBitsToFloat((int) (order[i] >>> 32));
+        }
+    }
+
+    @HotPath
+    private boolean isPrunedBy(int uncomparedCount, int member, float distance) {
+        distances.from(member, uncompared, uncomparedCount, computed);
+        for (int i = 0; i < uncomparedCount; i++) {
+            if (computed[i] < distance) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Removes the pending members in a range that are closer to a selected one than to the base node. Returns the new end. */
+    @HotPath
+    private int pruneBy(int member, int from, int end) {
+        System.arraycopy(pending, from, others, 0, end - from);
+        distances.from(member, others, end - from, computed);
+        int kept = from;
+        for (int i = from; i < end; i++) {
+            pending[kept] = pending[i];
+            pendingDistances[kept] = pendingDistances[i];
+            kept += computed[i - from] < pendingDistances[i] ? 0 : 1;
+        }
+        return kept;
     }
 
     /** Uses Shellsort because the JDK's sort can allocate for more than a few dozen elements. */
@@ -148,28 +207,23 @@ final class NeighborSelector {
         }
     }
 
-    @HotPath
-    private boolean isDiverse(int candidate, float distance, long skipped) {
-        if (distance == 0) {
-            return selectedCount < MAX_DUPLICATES;
-        }
-
-        for (int i = 0; i < selectedCount; i++) {
-            if ((skipped & 1L << selectedCandidates[i]) != 0) {
-                continue;
-            }
-            float distanceToSelected = distances.between(1 + candidate, 1 + selectedCandidates[i]);
-            if (distanceToSelected < distance) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     private void grow() {
         nodes = Arrays.copyOf(nodes, 2 * count);
+        pending = Arrays.copyOf(pending, 2 * count);
+        order = new long[2 * count];
+        pendingDistances = new float[2 * count];
+        others = new int[2 * count];
+        computed = new float[2 * count];
+    }
 
-        order = Arrays.copyOf(order, 2 * count);
+    /** Returns a bit for each of the first 64 candidates, in insertion order, that is set if it passed the diversity check. */
+    @HotPath
+    long diverseCandidates() {
+        long bits = 0;
+        for (int i = 0; i < diverseCount; i++) {
+            bits |= selectedCandidates[i] < Long.SIZE ? 1L << selectedCandidates[i] : 0;
+        }
+        return bits;
     }
 
     @HotPath

@@ -28,32 +28,31 @@ final class NodeDistances {
     private final RowVectors rows;
     private final RowSpace space;
     private final boolean usesCodes;
+    private final int factorOffset;
+    private final int normOffset;
     private final MemorySegment mask;
 
-    /** A code whose levels are all 1. */
-    private final MemorySegment ones;
+    /** The code of the member from which distances were last computed, as a query. */
+    private final MemorySegment weights;
 
-    private Member[] members = {};
+    private int weightsMember = -1;
+    private int weightSum;
+
+    private int[] nodes = new int[INITIAL_CAPACITY];
+    private long[] codes = new long[INITIAL_CAPACITY];
+
+    /** Addresses of the vectors, or 0 until one is needed. */
+    private long[] vectors = new long[INITIAL_CAPACITY];
+
+    private float[] scales = new float[INITIAL_CAPACITY];
+    private long[] operands = new long[INITIAL_CAPACITY + 1];
+    private int[] products = new int[INITIAL_CAPACITY + 1];
+    private final int[] oneMember = new int[1];
+    private final float[] oneDistance = new float[1];
     private int count;
 
     @SuppressWarnings("UnusedVariable") // the store keeps the JIT from eliminating the loads
     private long prefetchSink;
-
-    /** Values of a node that would cost as much to look up as a distance does to compute. */
-    private static final class Member {
-        int node;
-        long levels;
-        float factor;
-        float squaredNorm;
-
-        /** This node's share of the difference between the products of the levels and of the centered levels. */
-        double correction;
-
-        /** Address of the vector, or 0 until it is needed. */
-        long vector;
-
-        float scale;
-    }
 
     NodeDistances(NodeFiles files, RowVectors rows) {
         this.files = files;
@@ -61,92 +60,116 @@ final class NodeDistances {
         this.rows = rows;
         this.space = new RowSpace(rows);
         this.usesCodes = NodeScorer.prefersCodes(rows, layout);
-        this.mask = filledCode(0xFF);
-        this.ones = filledCode(0x11);
-    }
-
-    private MemorySegment filledCode(int value) {
+        this.factorOffset = layout.factorOffset();
+        this.normOffset = layout.normOffset();
         int bytes = layout.words() * Short.BYTES;
-        MemorySegment code =
-                Arena.ofAuto().allocate(BitUtil.align(bytes, Kernels.vectorBytes()), NodeLayout.CACHE_LINE_BYTES);
-        code.asSlice(0, bytes).fill((byte) value);
-        return code;
+        this.mask = Arena.ofAuto().allocate(BitUtil.align(bytes, Kernels.vectorBytes()), NodeLayout.CACHE_LINE_BYTES);
+        this.weights = Arena.ofAuto().allocate(4 * mask.byteSize(), NodeLayout.CACHE_LINE_BYTES);
+        mask.asSlice(0, bytes).fill((byte) -1);
     }
 
     @HotPath
     void clear() {
         count = 0;
-    }
-
-    /** Loads what {@link #add} reads. Call it for a batch of nodes, so that their cache misses overlap. */
-    @HotPath
-    void prefetch(int node) {
-        if (!usesCodes) {
-            prefetchSink += rows.prefetch(node);
-            return;
-        }
-        long code = files.codeAddress(files.baseAddressesAcquire(), node);
-        for (int offset = layout.normOffset(); offset < layout.codeStride(); offset += NodeLayout.CACHE_LINE_BYTES) {
-            prefetchSink += AddressSpace.ALL.get(NodeFiles.INT, code + offset);
-        }
+        weightsMember = -1;
     }
 
     /** Adds a node whose code is written, and returns its index in the set. */
     @HotPath
     int add(int node) {
-        if (count == members.length) {
+        if (count == nodes.length) {
             grow();
         }
-        Member member = members[count];
-        member.node = node;
-        member.vector = 0;
-        if (usesCodes) {
-            long code = files.codeAddress(files.baseAddressesAcquire(), node);
-            double zero = RaBitQEncoder.ZERO_POINT;
-            member.levels = code + layout.quantizedOffset();
-            member.factor = AddressSpace.ALL.get(NodeFiles.FLOAT, code + layout.factorOffset());
-            member.squaredNorm = AddressSpace.ALL.get(NodeFiles.FLOAT, code + layout.normOffset());
-            member.correction = zero * (dot(member.levels, ones.address()) - zero * layout.paddedDimension() / 2);
-        }
+        nodes[count] = node;
+        codes[count] = usesCodes ? files.codeAddress(files.baseAddressesAcquire(), node) : 0;
+        vectors[count] = 0;
         return count++;
     }
 
     private void grow() {
-        members = Arrays.copyOf(members, Math.max(INITIAL_CAPACITY, 2 * count));
-        for (int i = count; i < members.length; i++) {
-            members[i] = new Member();
+        nodes = Arrays.copyOf(nodes, 2 * count);
+        codes = Arrays.copyOf(codes, 2 * count);
+        vectors = Arrays.copyOf(vectors, 2 * count);
+        scales = Arrays.copyOf(scales, 2 * count);
+        operands = new long[2 * count + 1];
+        products = new int[2 * count + 1];
+    }
+
+    /** Loads the members from an index on, so that their cache misses overlap. */
+    @HotPath
+    void prefetch(int first) {
+        if (usesCodes) {
+            System.arraycopy(codes, first, operands, 0, count - first);
+            prefetchSink = AddressSpace.prefetch(
+                    operands, count - first, normOffset & -NodeLayout.CACHE_LINE_BYTES, layout.codeStride());
+            return;
+        }
+        for (int member = first; member < count; member++) {
+            prefetchSink += rows.prefetch(nodes[member]);
         }
     }
 
-    /** Returns the {@link RowSpace} distance between the nodes at two indexes. It is 0 only for equal vectors. */
+    /** Returns the {@link RowSpace} distance between the nodes at two indexes. It is symmetric, and 0 only for equal vectors. */
     @HotPath
     float between(int first, int second) {
-        Member a = members[first];
-        Member b = members[second];
-        // Equal factors suggest equal vectors, and a missing code has a factor of 0.
-        if (usesCodes && a.factor != b.factor && a.factor > 0 && b.factor > 0) {
-            float norms = a.squaredNorm + b.squaredNorm;
-            double product = dot(a.levels, b.levels) - a.correction - b.correction;
-            float estimate = (float) (norms - 2.0 * a.factor * b.factor * product);
-            if (estimate > MIN_RELATIVE_DISTANCE * Math.abs(norms)) {
-                return estimate;
+        oneMember[0] = second;
+        from(first, oneMember, 1, oneDistance);
+        return oneDistance[0];
+    }
+
+    /** Computes the distances from one member to several, which is about twice as fast as doing so one by one. */
+    @HotPath
+    void from(int member, int[] others, int otherCount, float[] distances) {
+        if (!usesCodes) {
+            for (int i = 0; i < otherCount; i++) {
+                distances[i] = exactly(member, others[i]);
             }
+            return;
         }
-        locateVector(a);
-        locateVector(b);
-        return space.distance(a.vector, a.scale, b.vector, b.scale);
+        multiply(member, others, otherCount);
+        float factor = AddressSpace.ALL.get(NodeFiles.FLOAT, codes[member] + factorOffset);
+        float squaredNorm = AddressSpace.ALL.get(NodeFiles.FLOAT, codes[member] + normOffset);
+        double correction = (double) RaBitQEncoder.ZERO_POINT * weightSum;
+        for (int i = 0; i < otherCount; i++) {
+            long code = AddressSpace.bounded(operands[i]);
+            float otherFactor = AddressSpace.ALL.get(NodeFiles.FLOAT, code + factorOffset);
+            float norms = squaredNorm + AddressSpace.ALL.get(NodeFiles.FLOAT, code + normOffset);
+            float estimate = (float) (norms - (double) factor * otherFactor * (products[i] - correction));
+            // Equal factors suggest equal vectors, and a missing code has a factor of 0.
+            boolean isUsable = factor != otherFactor
+                    && factor > 0
+                    && otherFactor > 0
+                    && estimate > MIN_RELATIVE_DISTANCE * Math.abs(norms);
+            distances[i] = isUsable ? estimate : exactly(member, others[i]);
+        }
     }
 
     @HotPath
-    private void locateVector(Member member) {
-        if (member.vector == 0) {
-            member.vector = rows.address(member.node);
-            member.scale = space.scale(member.node);
+    private void multiply(int member, int[] others, int otherCount) {
+        int bytes = (int) mask.byteSize();
+        int levelsOffset = layout.quantizedOffset();
+        if (member != weightsMember) {
+            weightSum = Kernels.int4Weights(codes[member] + levelsOffset, mask.address(), bytes, weights.address());
+            weightsMember = member;
         }
+        for (int i = 0; i < otherCount; i++) {
+            operands[i] = codes[others[i]];
+        }
+        Kernels.int4Query(weights.address(), bytes, operands, levelsOffset, otherCount, products);
     }
 
     @HotPath
-    private int dot(long first, long second) {
-        return Kernels.int4Pair(first, second, mask.address(), (int) mask.byteSize());
+    private float exactly(int first, int second) {
+        locateVector(first);
+        locateVector(second);
+        return space.distance(vectors[first], scales[first], vectors[second], scales[second]);
+    }
+
+    @HotPath
+    private void locateVector(int member) {
+        if (vectors[member] == 0) {
+            vectors[member] = rows.address(nodes[member]);
+            scales[member] = space.scale(nodes[member]);
+        }
     }
 }

@@ -150,6 +150,14 @@ final class NodeFiles implements AutoCloseable {
         RaBitQEncoder.encode(vector, distanceOffset, mappings[fileIndex(node)], codeOffset(node), layout);
     }
 
+    /** Returns whether a node with allocated code space has a complete code. That of a zero vector counts as none. */
+    @HotPath
+    boolean hasCodeAcquire(int node) {
+        float factor = AddressSpace.ALL.get(FLOAT, codeAddress(baseAddresses, node) + layout.factorOffset());
+        VarHandle.acquireFence();
+        return factor > 0;
+    }
+
     /** Returns the neighbor in a slot, or -1 if there is none. Lists have no checksum, so an invalid id counts as none. */
     @HotPath
     int neighbor(MemorySegment memory, long links, int slot) {

@@ -100,10 +100,7 @@ final class QuantizedScorer {
     /** Sets the query, which must already be rotated and centered. */
     @HotPath
     void prepare(float[] query) {
-        float maxAbs = 0;
-        for (float component : query) {
-            maxAbs = Math.max(maxAbs, Math.abs(component));
-        }
+        float maxAbs = QueryQuantizer.maxAbs(query);
         float squared = squaredNorm(query);
         querySquaredNorm = squared;
         step = maxAbs / QUERY_LEVELS;

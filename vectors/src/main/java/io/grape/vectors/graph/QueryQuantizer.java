@@ -1,17 +1,10 @@
 package io.grape.vectors.graph;
 
 import io.grape.platform.HotPath;
+import io.grape.vectors.kernel.Kernels;
 
-/**
- * Scalar-quantizes a query to integers. Stateless.
- *
- * <p>Adding {@code 1.5 * 2^23} to a float discards its fraction and leaves the value, rounded half to even, in the
- * low mantissa bits.
- */
+/** Scalar-quantizes a query to integers. Stateless. */
 final class QueryQuantizer {
-    private static final float MAGIC = 0x1.8p23f;
-    private static final int MAGIC_BITS = Float.floatToRawIntBits(MAGIC);
-
     private QueryQuantizer() {}
 
     /**
@@ -22,12 +15,22 @@ final class QueryQuantizer {
     @HotPath
     static int quantize(float[] query, float inverseStep, int[] levels) {
         for (int i = 0; i < query.length; i++) {
-            levels[i] = Float.floatToRawIntBits(query[i] * inverseStep + MAGIC) - MAGIC_BITS;
+            levels[i] = Kernels.round(query[i] * inverseStep);
         }
         int sum = 0;
         for (int i = 0; i < query.length; i++) {
             sum += levels[i];
         }
         return sum;
+    }
+
+    /** Compares the bits, which have the same order, because C2 vectorizes that. */
+    @HotPath
+    static float maxAbs(float[] vector) {
+        int max = 0;
+        for (float component : vector) {
+            max = Math.max(max, Float.floatToRawIntBits(component) & Integer.MAX_VALUE);
+        }
+        return Float.intBitsToFloat(max);
     }
 }

@@ -1,8 +1,10 @@
 package io.grape.vectors.graph;
 
 import io.grape.platform.HotPath;
+import io.grape.vectors.kernel.Kernels;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
@@ -32,7 +34,7 @@ final class RaBitQEncoder {
     private static final int MIN_NORMAL_DIMENSION = 512;
 
     /** The best step for 16 levels, in standard deviations (Max, "Quantizing for minimum distortion", 1960, table II). */
-    private static final float NORMAL_STEP = 0.3352f;
+    static final float NORMAL_STEP = 0.3352f;
 
     /** That step loses 1.15 % of the variance on average. The other grids are tried if it loses more than this. */
     private static final float MAX_NORMAL_LOSS = 0.013f;
@@ -51,10 +53,9 @@ final class RaBitQEncoder {
      */
     @HotPath
     static void encode(float[] vector, float distanceOffset, MemorySegment memory, long offset, NodeLayout layout) {
-        float maxAbs = 0;
+        float maxAbs = QueryQuantizer.maxAbs(vector);
         float squaredNorm = 0;
         for (float component : vector) {
-            maxAbs = Math.max(maxAbs, Math.abs(component));
             squaredNorm += component * component;
         }
         float inverseStep = maxAbs > 0 ? bestInverseStep(vector, maxAbs, squaredNorm) : 0;
@@ -70,11 +71,13 @@ final class RaBitQEncoder {
             }
             memory.set(SHORT, offset + layout.quantizedOffset() + 2L * word, (short) bits);
         }
-        memory.set(NodeFiles.FLOAT, offset + layout.factorOffset(), product > 0 ? squaredNorm / product : 0);
         memory.set(NodeFiles.FLOAT, offset + layout.normOffset(), squaredNorm + distanceOffset);
         if (layout.hasBinaryCode()) {
             writeBinaryCode(vector, squaredNorm, memory, offset, layout);
         }
+        // Written last, because it shows that the code is complete.
+        VarHandle.releaseFence();
+        memory.set(NodeFiles.FLOAT, offset + layout.factorOffset(), product > 0 ? squaredNorm / product : 0);
     }
 
     @HotPath
@@ -103,7 +106,7 @@ final class RaBitQEncoder {
     private static float bestInverseStep(float[] vector, float maxAbs, float squaredNorm) {
         if (vector.length >= MIN_NORMAL_DIMENSION) {
             float inverseStep = 1 / (NORMAL_STEP * (float) Math.sqrt(squaredNorm / vector.length));
-            float projection = projection(vector, inverseStep);
+            float projection = Kernels.gridProjection(vector, maxAbs, inverseStep);
             if (Float.isFinite(inverseStep) && projection * projection > (1 - MAX_NORMAL_LOSS) * squaredNorm) {
                 return inverseStep;
             }
@@ -112,7 +115,7 @@ final class RaBitQEncoder {
         float bestProjection = -1;
         for (int grid = 0; grid < GRID_COUNT; grid++) {
             float inverseStep = LEVELS / 2f / (maxAbs * (MIN_GRID_SCALE + GRID_STEP * grid));
-            float projection = projection(vector, inverseStep);
+            float projection = Kernels.gridProjection(vector, maxAbs, inverseStep);
             if (projection > bestProjection) {
                 bestProjection = projection;
                 best = inverseStep;
@@ -121,20 +124,7 @@ final class RaBitQEncoder {
         return best;
     }
 
-    /** Returns the length of a vector in the direction of its code. */
-    @HotPath
-    private static float projection(float[] vector, float inverseStep) {
-        float product = 0;
-        float squaredNorm = 0;
-        for (float component : vector) {
-            float value = quantize(component, inverseStep) - ZERO_POINT;
-            product += value * component;
-            squaredNorm += value * value;
-        }
-        return product / (float) Math.sqrt(squaredNorm);
-    }
-
-    private static int quantize(float component, float inverseStep) {
+    static int quantize(float component, float inverseStep) {
         // Truncation is equivalent to floor here, because negative values are clamped to zero.
         return Math.clamp((int) (component * inverseStep + LEVELS / 2f), 0, LEVELS - 1);
     }

@@ -18,16 +18,18 @@ public final class Rotation {
     private final int dimension;
     private final int transformSize;
     private final float scale;
-    private final float[] signs;
+    private final float[][] signs;
 
     public Rotation(int dimension, long seed) {
         this.dimension = dimension;
         transformSize = Integer.highestOneBit(dimension);
         scale = (float) (1 / Math.sqrt(transformSize));
-        signs = new float[ROUNDS * dimension];
+        signs = new float[ROUNDS][dimension];
         SplittableRandom random = new SplittableRandom(seed);
-        for (int i = 0; i < signs.length; i++) {
-            signs[i] = random.nextBoolean() ? 1 : -1;
+        for (float[] round : signs) {
+            for (int i = 0; i < dimension; i++) {
+                round[i] = random.nextBoolean() ? 1 : -1;
+            }
         }
     }
 
@@ -35,9 +37,10 @@ public final class Rotation {
     @HotPath
     public void apply(float[] vector) {
         for (int round = 0; round < ROUNDS; round++) {
-            int first = round * dimension;
+            // C2 vectorizes the loop only if both arrays have the same index.
+            float[] flips = signs[round];
             for (int i = 0; i < dimension; i++) {
-                vector[i] *= signs[first + i];
+                vector[i] *= flips[i];
             }
             hadamard(vector, (round & 1) == 0 ? 0 : dimension - transformSize);
         }

@@ -134,7 +134,7 @@ public final class SignBlocks {
         if (codeWriter == null) {
             codeWriter = new EagerCodeWriter(graph, rows);
         }
-        return codeWriter.write(first, to);
+        return codeWriter.write(first, to, rows.sequence());
     }
 
     private int writeBlocks(int first, int to) {

@@ -60,6 +60,7 @@ public final class VectorGraph implements AutoCloseable {
     private final CodeBounds bounds;
     private final SignBlocks signs;
     private final NeighborBlocks neighborBlocks;
+    private final Batches batches;
     /** Holds the expected code checksums until a reopened graph has been verified. */
     private volatile @Nullable GraphManifest manifestToVerify;
 
@@ -81,6 +82,7 @@ public final class VectorGraph implements AutoCloseable {
         this.bounds = new CodeBounds(this, nodes, rows);
         this.signs = new SignBlocks(this, nodes, rows);
         this.neighborBlocks = new NeighborBlocks(this, nodes, GraphMemory.NEIGHBOR_BLOCKS);
+        this.batches = new Batches(this, budget, GraphMemory.BATCHES);
         this.rotation = new Rotation(layout.paddedDimension(), config.seed());
     }
 
@@ -262,8 +264,8 @@ public final class VectorGraph implements AutoCloseable {
     }
 
     /**
-     * Claims the next row to insert. Returns -1 if no row is ready or the graph is still
-     * being verified.
+     * Claims the next row to insert. Returns -1 if no row is ready, the graph is still
+     * being verified, or a {@link Batch} has steps left.
      */
     synchronized int claim(GraphInserter inserter) {
         int node = claimed;
@@ -279,6 +281,9 @@ public final class VectorGraph implements AutoCloseable {
         if (node >= nextCatchUpRow && rows.rowCount() - node >= CATCH_UP_ROWS) {
             nextCatchUpRow = (long) node + CATCH_UP_INTERVAL_ROWS;
             catchUp(node);
+        }
+        if (batches.holdsBack(node)) {
+            return -1;
         }
         nodes.allocate(node, rows.nextFileBytes());
         dirtyMarker.beginUpdate();
@@ -302,6 +307,7 @@ public final class VectorGraph implements AutoCloseable {
             completedPrefix = Math.min(completedPrefix, inserters.get(i).currentNode);
         }
         indexed = completedPrefix;
+        batches.onIndexed(completedPrefix);
     }
 
     /**
@@ -483,6 +489,18 @@ public final class VectorGraph implements AutoCloseable {
         return bounds.doWork() + neighborBlocks.doWork();
     }
 
+    /** Returns whether the next rows would form a new {@link Batch} if there were enough of them. Thread-safe. */
+    public boolean isBetweenBatches() {
+        return batches.current() == null && batches.isPossible() && verified && indexed >= Batches.MIN_NODES;
+    }
+
+    /** See {@link Batches#current}. */
+    @HotPath
+    @Nullable
+    Batch batch() {
+        return batches.current();
+    }
+
     Consolidation consolidation() {
         return consolidation;
     }
@@ -527,6 +545,7 @@ public final class VectorGraph implements AutoCloseable {
     /** Unmaps all files. No search or insertion may be in progress. */
     @Override
     public void close() {
+        batches.close();
         neighborBlocks.close();
         nodes.close();
     }

@@ -173,21 +173,22 @@ final class ArrayKernels {
     }
 
     @HotPath
-    static int int4Pair(long first, long second, long mask, int bytes) {
+    static int int4Weights(long code, long mask, int bytes, long weights) {
         Operands operands = OPERANDS.get();
         int length = bytes / Short.BYTES;
-        char[] x = operands.words(0, first, length);
-        char[] y = operands.words(1, second, length);
+        char[] out = operands.words(0, weights, 4 * length);
+        char[] words = operands.words(1, code, length);
         char[] used = operands.words(2, mask, length);
         int sum = 0;
         for (int i = 0; i < length; i++) {
-            int a = x[i] & used[i];
-            int b = y[i];
-            sum += (a & 15) * (b & 15)
-                    + ((a >> 4) & 15) * ((b >> 4) & 15)
-                    + ((a >> 8) & 15) * ((b >> 8) & 15)
-                    + (a >> 12) * (b >> 12);
+            for (int nibble = 0, previous = 0; nibble < 4; nibble++) {
+                int weight = used[i] == 0 ? 0 : 2 * ((words[i] >> 4 * nibble) & 15) - 15;
+                out[i + 3 * (i & -SHORT_LANES) + nibble * SHORT_LANES] = (char) (weight - 16 * previous);
+                sum += weight;
+                previous = weight;
+            }
         }
+        MemorySegment.copy(out, 0, AddressSpace.ALL, CHAR, weights, 4 * length);
         return sum;
     }
 
@@ -322,6 +323,70 @@ final class ArrayKernels {
             sum += value;
         }
         return sum;
+    }
+
+    @HotPath
+    static void unpackLevels(int[] words, int count, int highOffset, float highScale, long levels) {
+        float[] values = OPERANDS.get().floats(0, levels, CodeTiles.NIBBLES * count);
+        for (int nibble = 0; nibble < CodeTiles.NIBBLES; nibble++) {
+            for (int i = 0; i < count; i++) {
+                int low = (words[i] >>> 4 * nibble & 0xF) - CodeTiles.ZERO_LEVEL;
+                int high = (words[highOffset + i] >>> 4 * nibble & 0xF) - CodeTiles.ZERO_LEVEL;
+                values[nibble * count + i] = high * highScale + low;
+            }
+        }
+        MemorySegment.copy(values, 0, AddressSpace.ALL, FLOAT, levels, CodeTiles.NIBBLES * count);
+    }
+
+    @HotPath
+    static void multiplyTile(long queries, long targets, int dimension, float[] sums) {
+        int lanes = CodeTiles.QUERIES / 2;
+        float[] x = OPERANDS.get().floats(0, queries, dimension * lanes);
+        float[] y = OPERANDS.get().floats(1, targets, dimension * CodeTiles.TILE_TARGETS);
+        Arrays.fill(sums, 0);
+        for (int i = 0; i < dimension; i++) {
+            for (int target = 0; target < CodeTiles.TILE_TARGETS; target++) {
+                for (int lane = 0; lane < lanes; lane++) {
+                    int out = target * lanes + lane;
+                    sums[out] = multiplyAdd(x[i * lanes + lane], y[i * CodeTiles.TILE_TARGETS + target], sums[out]);
+                }
+            }
+        }
+    }
+
+    @HotPath
+    static void keepNearest(
+            float[] sums, float[] queries, int[] limits, float[] targets, int first, int k, int[] results) {
+        int width = CodeTiles.QUERIES;
+        for (int query = 0; query < width; query++) {
+            for (int target = first; target < Math.min(limits[query], first + CodeTiles.TILE_TARGETS); target++) {
+                int terms = CodeTiles.TERMS * target;
+                float sum = sums[(target - first) * width / 2 + query % (width / 2)];
+                float rounded = sum + CodeTiles.ROUNDER - CodeTiles.ROUNDER;
+                float product = query < width / 2 ? sum - rounded : rounded / CodeTiles.HIGH_SCALE;
+                float centered = product + (queries[2 * width + query] + targets[terms + 2]);
+                float distance =
+                        centered * (queries[query] * targets[terms]) + (queries[width + query] + targets[terms + 1]);
+                int result = (Float.floatToRawIntBits(Math.abs(distance)) | CodeTiles.INDEX_MASK) - target;
+                for (int rank = query; rank < k * width; rank += width) {
+                    int kept = results[rank];
+                    results[rank] = Math.min(kept, result);
+                    result = Math.max(kept, result);
+                }
+            }
+        }
+    }
+
+    @HotPath
+    static long gridSums(float[] vector, int from, int to, float inverseStep, float scale) {
+        int products = 0;
+        int squares = 0;
+        for (int i = from; i < to; i++) {
+            int doubled = 2 * Math.clamp(Kernels.round(vector[i] * inverseStep + 7.5f), 0, 15) - 15;
+            products += doubled * Kernels.round(vector[i] * scale);
+            squares += doubled * doubled;
+        }
+        return ((long) products << Integer.SIZE) + squares;
     }
 
     @HotPath

@@ -16,7 +16,7 @@ final class Kernel {
     static final Kernel INT4_QUERY = new Kernel("int4Query", true);
     static final Kernel ROW = new Kernel("row", SimdSupport.HAS_FMA);
     static final Kernel FOUR_ROWS = new Kernel("fourRows", SimdSupport.HAS_FMA);
-    static final Kernel INT4_PAIR = new Kernel("int4Pair", true);
+    static final Kernel INT4_WEIGHTS = new Kernel("int4Weights", true);
     static final Kernel BIT_PLANES = new Kernel("bitPlanes", true);
     static final Kernel HADAMARD = new Kernel("hadamard", true);
     static final Kernel FAST_SCAN = new Kernel("fastScan", true);
@@ -26,12 +26,16 @@ final class Kernel {
     static final Kernel MAX_SIGNS = new Kernel("maxSigns", true);
     static final Kernel MAX_CENTROIDS = new Kernel("maxCentroids", true);
     static final Kernel FLETCHER = new Kernel("fletcher", true);
+    static final Kernel GRID_SUMS = new Kernel("gridSums", true);
+    static final Kernel UNPACK_LEVELS = new Kernel("unpackLevels", true);
+    static final Kernel MULTIPLY_TILE = new Kernel("multiplyTile", SimdSupport.HAS_FMA);
+    static final Kernel KEEP_NEAREST = new Kernel("keepNearest", true);
 
     static final List<Kernel> ALL = List.of(
             INT4_QUERY,
             ROW,
             FOUR_ROWS,
-            INT4_PAIR,
+            INT4_WEIGHTS,
             BIT_PLANES,
             HADAMARD,
             FAST_SCAN,
@@ -40,7 +44,11 @@ final class Kernel {
             MAX_SIM,
             MAX_SIGNS,
             MAX_CENTROIDS,
-            FLETCHER);
+            FLETCHER,
+            GRID_SUMS,
+            UNPACK_LEVELS,
+            MULTIPLY_TILE,
+            KEEP_NEAREST);
 
     private final String name;
     private final boolean isSupported;

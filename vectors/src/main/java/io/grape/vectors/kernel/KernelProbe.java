@@ -82,8 +82,11 @@ final class KernelProbe {
                 SimdSupport.HAS_FMA);
         long startNs = System.nanoTime();
         try (Arena arena = Arena.ofConfined()) {
-            List<Kernel> scalar =
-                    probe(candidates(arena.allocate(INPUT_BYTES, VECTOR_BYTES).address()));
+            long zeros = arena.allocate(INPUT_BYTES, VECTOR_BYTES).address();
+            List<Candidate> candidates = new ArrayList<>(candidates(zeros));
+            candidates.addAll(buildCandidates(
+                    zeros, arena.allocate(INPUT_BYTES, VECTOR_BYTES).address()));
+            List<Kernel> scalar = probe(candidates);
             LOGGER.info(
                     "Kernel probe finished: scalar={} elapsedMs={}",
                     scalar,
@@ -133,8 +136,8 @@ final class KernelProbe {
                 new Candidate(Kernel.FOUR_ROWS, (simd, shape) -> {
                     simd.invokeExact(shape % 2 == 0, zeros, zeros, bytes(shape), shape % 3, floats);
                 }),
-                new Candidate(Kernel.INT4_PAIR, (simd, shape) -> {
-                    int _ = (int) simd.invokeExact(zeros, zeros, zeros, bytes(shape));
+                new Candidate(Kernel.INT4_WEIGHTS, (simd, shape) -> {
+                    int _ = (int) simd.invokeExact(zeros, zeros, bytes(shape), zeros);
                 }),
                 new Candidate(Kernel.BIT_PLANES, (simd, shape) -> {
                     simd.invokeExact(zeros, bytes(shape), codes, shape % 4, ints);
@@ -162,6 +165,27 @@ final class KernelProbe {
                 }),
                 new Candidate(Kernel.FLETCHER, (simd, shape) -> {
                     simd.invokeExact(zeros, bytes(shape), lanes);
+                }));
+    }
+
+    /** Lists the kernels that only indexing uses. */
+    private static List<Candidate> buildCandidates(long zeros, long output) {
+        int[] ints = new int[CodeTiles.MAX_RESULTS * CodeTiles.QUERIES];
+        int[] results = ints.clone();
+        float[] floats = new float[CodeTiles.MAX_TARGETS];
+        float[] sums = new float[CodeTiles.TILE_TARGETS * CodeTiles.QUERIES / 2];
+        return List.of(
+                new Candidate(Kernel.GRID_SUMS, (simd, shape) -> {
+                    long _ = (long) simd.invokeExact(floats, 0, shape % 3 * VECTOR_BYTES / Float.BYTES, 1f, 1f);
+                }),
+                new Candidate(Kernel.UNPACK_LEVELS, (simd, shape) -> {
+                    simd.invokeExact(ints, bytes(shape) / Float.BYTES, shape, 1f, output);
+                }),
+                new Candidate(Kernel.MULTIPLY_TILE, (simd, shape) -> {
+                    simd.invokeExact(zeros, zeros, 1 + shape % 3, sums);
+                }),
+                new Candidate(Kernel.KEEP_NEAREST, (simd, shape) -> {
+                    simd.invokeExact(sums, floats, ints, floats, shape, 1 + shape % 3, results);
                 }));
     }
 

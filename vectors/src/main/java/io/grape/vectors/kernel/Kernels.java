@@ -27,6 +27,14 @@ public final class Kernels {
     /** Selects the Manhattan distance. */
     public static final int MANHATTAN = 2;
 
+    /** Adding this to a float discards its fraction, and leaves the value in the low bits. */
+    static final float ROUNDER = 0x1.8p23f;
+
+    static final int ROUNDER_BITS = Float.floatToRawIntBits(ROUNDER);
+
+    /** Keeps the sum of the products with 65,536 doubled levels within an int. */
+    private static final float MAX_FIXED_POINT = 2047;
+
     private static final int MIN_POINTS_FOR_SIMD = 100;
 
     /** Two sums of whole 64-bit lanes, and two of their upper halves. Together they determine those of the lower halves. */
@@ -163,15 +171,16 @@ public final class Kernels {
     }
 
     /**
-     * Returns the dot product of the levels of two 4-bit codes.
+     * Turns a 4-bit code into the weights of a query for {@link #int4Query}, in which level u stands for {@code 2 u - 15}.
      *
-     * @param mask clears the bytes after the end of a code
+     * @param mask clears the words after the end of a code
      * @param bytes size of the mask, a multiple of {@link #vectorBytes}
+     * @return the sum of the query's components
      */
     @HotPath
-    public static int int4Pair(long first, long second, long mask, int bytes) {
+    public static int int4Weights(long code, long mask, int bytes, long weights) {
         try {
-            return (int) Kernel.INT4_PAIR.selected().invokeExact(first, second, mask, bytes);
+            return (int) Kernel.INT4_WEIGHTS.selected().invokeExact(code, mask, bytes, weights);
         } catch (Throwable e) {
             throw unchecked(e);
         }
@@ -270,6 +279,62 @@ public final class Kernels {
     public static int maxCentroids(long table, long numbers, int count) {
         try {
             return (int) Kernel.MAX_CENTROIDS.selected().invokeExact(table, numbers, count);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    /** Rounds a value of at most 2^21, half to even. Unlike {@link Math#round}, this is cheap to vectorize. */
+    @HotPath
+    public static int round(float value) {
+        return Float.floatToRawIntBits(value + ROUNDER) - ROUNDER_BITS;
+    }
+
+    /**
+     * Returns the length of a vector in the direction of its 4-bit code, whose levels are a step apart and centered on zero.
+     *
+     * @param maxAbs the largest magnitude of the up to 65,536 components
+     */
+    @HotPath
+    public static float gridProjection(float[] vector, float maxAbs, float inverseStep) {
+        // Sums in fixed point do not depend on the SIMD width.
+        float scale = MAX_FIXED_POINT / maxAbs;
+        int whole = vector.length & -(vectorBytes() / Float.BYTES);
+        long sums = ArrayKernels.gridSums(vector, whole, vector.length, inverseStep, scale);
+        try {
+            sums += (long) Kernel.GRID_SUMS.selected().invokeExact(vector, 0, whole, inverseStep, scale);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+        return (int) (sums >> Integer.SIZE) / (scale * (float) Math.sqrt((int) sums));
+    }
+
+    /** Writes {@code low + highScale * high} for the first nibble of each of {@code count} words, then for the second, and so on; see {@link CodeTiles}. */
+    @HotPath
+    static void unpackLevels(int[] words, int count, int highOffset, float highScale, long levels) {
+        try {
+            Kernel.UNPACK_LEVELS.selected().invokeExact(words, count, highOffset, highScale, levels);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    /** Multiplies a block of {@link CodeTiles} queries with a tile of targets, and writes the sum of each target and lane. */
+    @HotPath
+    static void multiplyTile(long queries, long targets, int dimension, float[] sums) {
+        try {
+            Kernel.MULTIPLY_TILE.selected().invokeExact(queries, targets, dimension, sums);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    /** Turns the sums of a tile into distances, and merges them into the {@code k} sorted results of each query. */
+    @HotPath
+    static void keepNearest(
+            float[] sums, float[] queries, int[] limits, float[] targets, int first, int k, int[] results) {
+        try {
+            Kernel.KEEP_NEAREST.selected().invokeExact(sums, queries, limits, targets, first, k, results);
         } catch (Throwable e) {
             throw unchecked(e);
         }

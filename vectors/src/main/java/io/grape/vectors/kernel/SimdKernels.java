@@ -7,6 +7,7 @@ import static jdk.incubator.vector.VectorOperators.ASHR;
 import static jdk.incubator.vector.VectorOperators.BIT_COUNT;
 import static jdk.incubator.vector.VectorOperators.GT;
 import static jdk.incubator.vector.VectorOperators.I2F;
+import static jdk.incubator.vector.VectorOperators.LE;
 import static jdk.incubator.vector.VectorOperators.LSHL;
 import static jdk.incubator.vector.VectorOperators.LSHR;
 import static jdk.incubator.vector.VectorOperators.XOR;
@@ -65,6 +66,9 @@ final class SimdKernels {
     private static final int ENTRY_SHIFT = Integer.numberOfTrailingZeros(TokenScan.LANES);
     private static final long ENTRY_MASK = (TokenScan.GROUP_ENTRIES - 1L) << ENTRY_SHIFT;
     private static final long GROUP_BYTES = (long) TokenScan.GROUP_ENTRIES << ENTRY_SHIFT;
+
+    private static final int TILE_ROW_BYTES = CodeTiles.TILE_TARGETS * Float.BYTES;
+    private static final int COLUMN_SHIFT = Integer.numberOfTrailingZeros(TILE_ROW_BYTES / 2);
 
     private static final VectorShuffle<Float> SWAP_1 = swap(FLOATS, 1);
     private static final VectorShuffle<Float> SWAP_2 = swap(FLOATS, 2);
@@ -250,22 +254,34 @@ final class SimdKernels {
     }
 
     @HotPath
-    static int int4Pair(long first, long second, long mask, int bytes) {
+    static int int4Weights(long code, long mask, int bytes, long weights) {
         IntVector total = IntVector.zero(INTS);
         for (int i = 0; i != bytes; i += WIDTH) {
             ShortVector used = ShortVector.fromMemorySegment(SHORTS, ALL, bounded(mask + i), ORDER);
-            // Masking one code would be enough, but C2 then allocates the other.
-            ShortVector a = ShortVector.fromMemorySegment(SHORTS, ALL, bounded(first + i), ORDER)
+            ShortVector words = ShortVector.fromMemorySegment(SHORTS, ALL, bounded(code + i), ORDER);
+            ShortVector w0 = words.and(NIBBLE).lanewise(LSHL, 1).sub(NIBBLE).and(used);
+            ShortVector w1 = words.lanewise(LSHR, 4)
+                    .and(NIBBLE)
+                    .lanewise(LSHL, 1)
+                    .sub(NIBBLE)
                     .and(used);
-            ShortVector b = ShortVector.fromMemorySegment(SHORTS, ALL, bounded(second + i), ORDER)
+            ShortVector w2 = words.lanewise(LSHR, 8)
+                    .and(NIBBLE)
+                    .lanewise(LSHL, 1)
+                    .sub(NIBBLE)
                     .and(used);
-            IntVector pairs = a.and(NIBBLE)
-                    .mul(b.and(NIBBLE))
-                    .add(a.lanewise(LSHR, 4).and(NIBBLE).mul(b.lanewise(LSHR, 4).and(NIBBLE)))
-                    .add(a.lanewise(LSHR, 8).and(NIBBLE).mul(b.lanewise(LSHR, 8).and(NIBBLE)))
-                    .add(a.lanewise(LSHR, 12).mul(b.lanewise(LSHR, 12)))
-                    .reinterpretAsInts();
-            total = pairs.lanewise(LSHL, 16).add(pairs).lanewise(ASHR, 16).add(total);
+            ShortVector w3 =
+                    words.lanewise(LSHR, 12).lanewise(LSHL, 1).sub(NIBBLE).and(used);
+            long block = bounded(weights + 4L * i);
+            w0.intoMemorySegment(ALL, block, ORDER);
+            w1.sub(w0.lanewise(LSHL, 4)).intoMemorySegment(ALL, block + WIDTH, ORDER);
+            w2.sub(w1.lanewise(LSHL, 4)).intoMemorySegment(ALL, block + 2L * WIDTH, ORDER);
+            w3.sub(w2.lanewise(LSHL, 4)).intoMemorySegment(ALL, block + 3L * WIDTH, ORDER);
+            IntVector pairs = w0.add(w1).add(w2).add(w3).reinterpretAsInts();
+            total = pairs.lanewise(LSHL, 16)
+                    .lanewise(ASHR, 16)
+                    .add(pairs.lanewise(ASHR, 16))
+                    .add(total);
         }
         return total.reduceLanes(ADD);
     }
@@ -566,6 +582,144 @@ final class SimdKernels {
                 .add(lanes.lanewise(LSHL, 8).lanewise(ASHR, 24))
                 .add(lanes.lanewise(ASHR, 24))
                 .reduceLanes(ADD);
+    }
+
+    @HotPath
+    static void unpackLevels(int[] words, int count, int highOffset, float highScale, long levels) {
+        for (int i = 0; i != count; i += LANES) {
+            IntVector low = IntVector.fromArray(INTS, words, i);
+            IntVector high = IntVector.fromArray(INTS, words, highOffset + i);
+            for (int nibble = 0; nibble < CodeTiles.NIBBLES; nibble++) {
+                long address = bounded(levels + ((long) nibble * count + i) * Float.BYTES);
+                ((FloatVector) high.lanewise(LSHR, 4 * nibble)
+                                .and(0xF)
+                                .sub(CodeTiles.ZERO_LEVEL)
+                                .convert(I2F, 0))
+                        .mul(highScale)
+                        .add(low.lanewise(LSHR, 4 * nibble)
+                                .and(0xF)
+                                .sub(CodeTiles.ZERO_LEVEL)
+                                .convert(I2F, 0))
+                        .intoMemorySegment(ALL, address, ORDER);
+            }
+        }
+    }
+
+    /** Takes four targets at a time. They are read as ints, because C2 broadcasts only those straight from memory. */
+    @HotPath
+    static void multiplyTile(long queries, long targets, int dimension, float[] sums) {
+        for (int target = 0; target != CodeTiles.TILE_TARGETS; target += 4) {
+            long rows = targets + (long) target * Float.BYTES;
+            FloatVector sum0 = FloatVector.zero(FLOATS);
+            FloatVector sum1 = FloatVector.zero(FLOATS);
+            FloatVector sum2 = FloatVector.zero(FLOATS);
+            FloatVector sum3 = FloatVector.zero(FLOATS);
+            FloatVector sum4 = FloatVector.zero(FLOATS);
+            FloatVector sum5 = FloatVector.zero(FLOATS);
+            FloatVector sum6 = FloatVector.zero(FLOATS);
+            FloatVector sum7 = FloatVector.zero(FLOATS);
+            for (int i = 0; i != dimension * TILE_ROW_BYTES; i += TILE_ROW_BYTES) {
+                long column = bounded(queries + ((long) i * WIDTH >>> COLUMN_SHIFT));
+                long row = bounded(rows + i);
+                FloatVector a = FloatVector.fromMemorySegment(FLOATS, ALL, column, ORDER);
+                FloatVector b = FloatVector.fromMemorySegment(FLOATS, ALL, column + WIDTH, ORDER);
+                FloatVector x = IntVector.broadcast(INTS, ALL.get(INT, row)).reinterpretAsFloats();
+                sum0 = a.fma(x, sum0);
+                sum1 = b.fma(x, sum1);
+                x = IntVector.broadcast(INTS, ALL.get(INT, row + 4)).reinterpretAsFloats();
+                sum2 = a.fma(x, sum2);
+                sum3 = b.fma(x, sum3);
+                x = IntVector.broadcast(INTS, ALL.get(INT, row + 8)).reinterpretAsFloats();
+                sum4 = a.fma(x, sum4);
+                sum5 = b.fma(x, sum5);
+                x = IntVector.broadcast(INTS, ALL.get(INT, row + 12)).reinterpretAsFloats();
+                sum6 = a.fma(x, sum6);
+                sum7 = b.fma(x, sum7);
+            }
+            int out = 2 * LANES * target;
+            FloatVector.zero(FLOATS).add(sum0).intoArray(sums, out);
+            FloatVector.zero(FLOATS).add(sum1).intoArray(sums, out + LANES);
+            FloatVector.zero(FLOATS).add(sum2).intoArray(sums, out + 2 * LANES);
+            FloatVector.zero(FLOATS).add(sum3).intoArray(sums, out + 3 * LANES);
+            FloatVector.zero(FLOATS).add(sum4).intoArray(sums, out + 4 * LANES);
+            FloatVector.zero(FLOATS).add(sum5).intoArray(sums, out + 5 * LANES);
+            FloatVector.zero(FLOATS).add(sum6).intoArray(sums, out + 6 * LANES);
+            FloatVector.zero(FLOATS).add(sum7).intoArray(sums, out + 7 * LANES);
+        }
+    }
+
+    /** The two queries of a lane share the loads of a target. Each result passes through a sorting network, which needs no branch. */
+    @HotPath
+    static void keepNearest(
+            float[] sums, float[] queries, int[] limits, float[] targets, int first, int k, int[] results) {
+        int width = CodeTiles.QUERIES;
+        for (int low = 0; low != 2 * LANES; low += LANES) {
+            int high = low + 2 * LANES;
+            for (int target = first; target != first + CodeTiles.TILE_TARGETS; target++) {
+                FloatVector sum = FloatVector.fromArray(FLOATS, sums, 2 * LANES * (target - first) + low);
+                FloatVector rounded = sum.add(CodeTiles.ROUNDER).sub(CodeTiles.ROUNDER);
+                FloatVector factor = FloatVector.broadcast(FLOATS, targets[CodeTiles.TERMS * target]);
+                FloatVector norm = FloatVector.broadcast(FLOATS, targets[CodeTiles.TERMS * target + 1]);
+                FloatVector correction = FloatVector.broadcast(FLOATS, targets[CodeTiles.TERMS * target + 2]);
+                IntVector a = sum.sub(rounded)
+                        .add(FloatVector.fromArray(FLOATS, queries, 2 * width + low)
+                                .add(correction))
+                        .mul(FloatVector.fromArray(FLOATS, queries, low).mul(factor))
+                        .add(FloatVector.fromArray(FLOATS, queries, width + low).add(norm))
+                        .abs()
+                        .reinterpretAsInts()
+                        .or(CodeTiles.INDEX_MASK)
+                        .sub(target)
+                        .blend(
+                                Integer.MAX_VALUE,
+                                IntVector.fromArray(INTS, limits, low).compare(LE, target));
+                IntVector b = rounded.mul(1 / CodeTiles.HIGH_SCALE)
+                        .add(FloatVector.fromArray(FLOATS, queries, 2 * width + high)
+                                .add(correction))
+                        .mul(FloatVector.fromArray(FLOATS, queries, high).mul(factor))
+                        .add(FloatVector.fromArray(FLOATS, queries, width + high)
+                                .add(norm))
+                        .abs()
+                        .reinterpretAsInts()
+                        .or(CodeTiles.INDEX_MASK)
+                        .sub(target)
+                        .blend(
+                                Integer.MAX_VALUE,
+                                IntVector.fromArray(INTS, limits, high).compare(LE, target));
+                for (int rank = 0; rank != k * width; rank += width) {
+                    IntVector keptA = IntVector.fromArray(INTS, results, rank + low);
+                    IntVector keptB = IntVector.fromArray(INTS, results, rank + high);
+                    keptA.min(a).intoArray(results, rank + low);
+                    keptB.min(b).intoArray(results, rank + high);
+                    a = keptA.max(a);
+                    b = keptB.max(b);
+                }
+            }
+        }
+    }
+
+    @HotPath
+    static long gridSums(float[] vector, int from, int to, float inverseStep, float scale) {
+        IntVector products = IntVector.zero(INTS);
+        IntVector squares = IntVector.zero(INTS);
+        for (int i = from; i != to; i += LANES) {
+            FloatVector x = FloatVector.fromArray(FLOATS, vector, i);
+            IntVector fixed =
+                    x.mul(scale).add(Kernels.ROUNDER).reinterpretAsInts().sub(Kernels.ROUNDER_BITS);
+            IntVector doubled = x.mul(inverseStep)
+                    .add(7.5f)
+                    .add(Kernels.ROUNDER)
+                    .reinterpretAsInts()
+                    .sub(Kernels.ROUNDER_BITS)
+                    .max(0)
+                    .min(15)
+                    .lanewise(LSHL, 1)
+                    .sub(15);
+            products = doubled.mul(fixed).add(products);
+            squares = doubled.mul(doubled).add(squares);
+        }
+        return ((long) IntVector.zero(INTS).add(products).reduceLanes(ADD) << Integer.SIZE)
+                + IntVector.zero(INTS).add(squares).reduceLanes(ADD);
     }
 
     @HotPath

@@ -12,19 +12,19 @@ final class IndexCatchUp {
     static final long STALL_NS = TimeUnit.SECONDS.toNanos(5);
 
     private long minBacklog = Long.MAX_VALUE;
-    private long lastBulkBytes;
+    private long lastBulkWork;
     private long lastProgressNs;
 
     /**
      * Returns whether to keep waiting.
      *
      * @param backlogRows rows that await indexing in the group
-     * @param bulkBytes changes while the first round of any shard adds to that backlog
+     * @param bulkWork changes while the first round of any shard adds to that backlog, or while it is prepared for indexing in bulk
      */
-    boolean shouldWait(long backlogRows, long bulkBytes, long nowNs) {
-        if (backlogRows < minBacklog || bulkBytes != lastBulkBytes) {
+    boolean shouldWait(long backlogRows, long bulkWork, long nowNs) {
+        if (backlogRows < minBacklog || bulkWork != lastBulkWork) {
             minBacklog = backlogRows;
-            lastBulkBytes = bulkBytes;
+            lastBulkWork = bulkWork;
             lastProgressNs = nowNs;
         }
         return backlogRows > MAX_BACKLOG_ROWS && nowNs - lastProgressNs < STALL_NS;

@@ -52,10 +52,13 @@ final class MigrationWork implements AutoCloseable {
                 .map(Collection::store)
                 .mapToLong(store -> store.unindexedRows() + store.payloadIndex().pendingRows())
                 .sum();
+        long batchWork = group.data().catalog().live().stream()
+                .mapToLong(collection -> collection.store().batchWork())
+                .sum();
         ShardViews views = destination.views();
         ImportProgress progress = views.destination().progress();
         if (progress.receivedCost() == 0
-                || !indexes.shouldWait(backlogRows, group.data().shards().firstRoundBytes(), nowNs)) {
+                || !indexes.shouldWait(backlogRows, group.data().shards().firstRoundBytes() + batchWork, nowNs)) {
             return destination;
         }
         return new ShardObservation(

@@ -333,10 +333,12 @@ public final class CompactionScheduler {
         long extraPending = job.target().payloadIndex().pendingRows()
                 - job.source().payloadIndex().pendingRows();
         long indexLag = Math.max(extraUnindexed, extraPending);
-        // A remap needs the old store, and shortens the backlog only in its last step.
+        // A remap needs the old store. Like a batch, it shortens the backlog only at its end.
         boolean isRemapping = job.target().collection().isRestoringGraphs();
-        long indexingProgress = job.target().collection().indexingProgress();
-        if (indexLag < minIndexLag || (isRemapping && indexingProgress != lastIndexingProgress)) {
+        long indexingProgress = isRemapping
+                ? job.target().collection().indexingProgress()
+                : job.target().collection().batchWork();
+        if (indexLag < minIndexLag || indexingProgress != lastIndexingProgress) {
             minIndexLag = indexLag;
             lastProgressNs = nowNs;
         }

@@ -75,6 +75,13 @@ public final class IndexingBackpressure implements IndexingPolicy {
     }
 
     @Override
+    public boolean expectsMoreRows(long quantizedBytes, long maxUnindexedBytes) {
+        return workload.isBulkLoading()
+                && !workload.hasRecentSearches()
+                && quantizedBytes < Math.min(deferredBytes, maxUnindexedBytes / 2);
+    }
+
+    @Override
     public boolean shouldYield() {
         return workload.pressure().shouldYield();
     }

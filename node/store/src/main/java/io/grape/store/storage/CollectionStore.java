@@ -110,6 +110,11 @@ public interface CollectionStore extends AutoCloseable {
         return 0;
     }
 
+    /** Returns a number that grows while indexing advances without reducing the {@link #unindexedRows}. */
+    default long batchWork() {
+        return 0;
+    }
+
     /** Returns what audits have measured of the searches with a recall target. Thread-safe. */
     default List<RecallEstimate> recallEstimates() {
         return List.of();

@@ -90,6 +90,11 @@ public final class MappedStore implements CollectionStore {
     }
 
     @Override
+    public long batchWork() {
+        return collection.batchWork();
+    }
+
+    @Override
     @HotPath
     public DiskSpaceMonitor disk() {
         return budget.disk();
