@@ -7,13 +7,13 @@ import io.grape.benchmarks.harness.BenchCluster;
 import io.grape.benchmarks.harness.BenchCollection;
 import io.grape.benchmarks.harness.ClusterBenchmark;
 import io.grape.benchmarks.harness.Load;
+import io.grape.benchmarks.harness.ProcStat;
 import io.grape.benchmarks.stores.PostgresStore;
 import io.grape.cli.OptionRules;
 import io.grape.client.CollectionClient;
 import io.grape.model.Point;
 import io.grape.model.schema.Metric;
 import io.grape.testbed.process.Directories;
-import io.grape.testbed.process.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,11 +23,10 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /**
  * Follows a collection of documents through its life on one node with default settings: the load, searches in memory
- * and from disk, a crash, a large delete and the compaction after it. Requires Linux.
+ * and from disk, a crash, an overwrite of a tenth, a large delete and the compaction after it. Requires Linux.
  */
 @Command(
         name = "capacity",
@@ -36,7 +35,7 @@ import picocli.CommandLine.ParameterException;
         footerHeading = "%nExamples:%n",
         footer = {
             "  grape bench capacity --postgres /usr/lib/postgresql/17/bin",
-            "  grape bench capacity --rows 5000000 --minutes 100 --save loaded"
+            "  grape bench capacity --rows 10000000 --text-chars 0 --minutes 45 --data kept"
         })
 public final class CapacityBenchmark extends ClusterBenchmark {
     private static final long PROGRESS_POINTS = 250_000;
@@ -59,17 +58,14 @@ public final class CapacityBenchmark extends ClusterBenchmark {
     @Option(names = "--min-free-gib", description = "Stop writing when only this much disk space would remain.")
     private long minFreeGib = 4;
 
-    @Option(
-            names = "--save",
-            paramLabel = "DIR",
-            description = "Omit the delete, and move the node's data to this new directory.")
-    private @Nullable Path saveTo;
+    @Option(names = "--text-chars", description = "Length of the text in each payload.")
+    private int textChars = 1_200;
 
     @Option(
-            names = "--from",
+            names = "--data",
             paramLabel = "DIR",
-            description = "Instead of loading, move in the data that --save left here.")
-    private @Nullable Path savedIn;
+            description = "Keep the node's data here, and continue from what an earlier run left. Omits the delete.")
+    private @Nullable Path kept;
 
     @Option(
             names = "--postgres",
@@ -79,20 +75,16 @@ public final class CapacityBenchmark extends ClusterBenchmark {
 
     private final CapacityReports reports = new CapacityReports(line -> progress("%s", line));
     private Documents documents;
+    private Documents revised;
     private NearestDocuments nearest;
+    private NearestDocuments nearestRevised;
     private long points;
 
     @Override
     protected void validate(OptionRules rules) {
-        rules.excludes("--from", "--rows", "--minutes")
+        rules.excludes("--data", "--postgres")
                 .positive("--rows", "--minutes", "--dimension", "--queries")
-                .notNegative("--min-free-gib");
-        if (savedIn != null && !Files.isDirectory(savedIn.resolve("collections"))) {
-            throw new ParameterException(spec.commandLine(), "--from " + savedIn + " was not written by --save");
-        }
-        if (saveTo != null && Files.exists(saveTo) && !saveTo.equals(savedIn)) {
-            throw new ParameterException(spec.commandLine(), "--save " + saveTo + " exists; name a new directory");
-        }
+                .notNegative("--min-free-gib", "--text-chars");
     }
 
     @Override
@@ -102,8 +94,10 @@ public final class CapacityBenchmark extends ClusterBenchmark {
 
     @Override
     protected void measure(Path home) throws IOException {
-        documents = new Documents(dimension);
+        documents = new Documents(dimension, textChars, false);
+        revised = new Documents(dimension, textChars, true);
         nearest = new NearestDocuments(documents, queries);
+        nearestRevised = new NearestDocuments(documents, queries);
         try {
             double recall = measureGrape(home);
             if (postgres != null) {
@@ -111,7 +105,7 @@ public final class CapacityBenchmark extends ClusterBenchmark {
             }
         } finally {
             // The results of a long load are worth having even if a later step fails.
-            String description = points + " of latent-" + dimension + ", cosine, payloads of 1.3 KB";
+            String description = points + " of latent-" + dimension + ", cosine, texts of " + textChars + " characters";
             publish(reports.events().metadata("points", description), "capacity-0");
             publish(reports.space().metadata("points", description), "capacity-1");
             publish(reports.searches().metadata("points", description), "capacity-2");
@@ -121,24 +115,36 @@ public final class CapacityBenchmark extends ClusterBenchmark {
     /** Returns the recall at the default {@code ef}. */
     private double measureGrape(Path home) throws IOException {
         try (BenchCluster cluster = BenchCluster.ofNodes(1).start(home)) {
-            Path data = cluster.processes().dataDirectory(NODE);
             cluster.createCollection(COLLECTION, dimension, Metric.COSINE);
             cluster.disconnect();
             cluster.awaitQuiet();
             cluster.collectGarbage(NODE);
             NodeUsage empty = NodeUsage.of(cluster.processes().pid(NODE));
-            if (savedIn == null) {
-                reports.time("load and index", cluster.processes().pid(NODE), () -> load(cluster, data));
-            } else {
-                reopen(cluster, savedIn, data);
+            if (kept != null) {
+                reopen(cluster, Files.createDirectories(kept).resolve("node"));
             }
-            NodeLifeCycle node = new NodeLifeCycle(cluster, documents, points, nearest, reports);
-            double recall = node.searchLoaded();
+            Path data = cluster.processes().dataDirectory(NODE).toRealPath();
+            Path overwriteMarker = (kept == null ? home : kept).resolve("overwrite-started");
+            double recall = 0;
+            if (!Files.exists(overwriteMarker)) {
+                load(cluster, data);
+                NodeLifeCycle loaded = new NodeLifeCycle(cluster, data, documents, points, nearest, reports);
+                recall = loaded.searchLoaded();
+                if (kept != null && points < rows) {
+                    progress("%,d of %,d points are loaded; run the command again to continue", points, rows);
+                    return recall;
+                }
+                Files.createFile(overwriteMarker);
+            } else {
+                LongStream.range(0, storedPoints(cluster))
+                        .mapToObj(documents::point)
+                        .forEach(this::track);
+            }
+            NodeLifeCycle node = new NodeLifeCycle(cluster, data, revised, points, nearestRevised, reports);
+            node.overwriteTenth();
             node.killAndRestart();
             node.searchEvicted(empty);
-            if (saveTo != null) {
-                cluster.processes().stop(NODE, NodeLifeCycle.TIMEOUT);
-                Subprocess.run(NodeLifeCycle.TIMEOUT, "mv", data.toString(), saveTo.toString());
+            if (kept != null) {
                 return recall;
             }
             node.searchBeforeDelete();
@@ -152,21 +158,49 @@ public final class CapacityBenchmark extends ClusterBenchmark {
         }
     }
 
+    private static long storedPoints(BenchCluster cluster) {
+        return cluster.client().collection(COLLECTION).describe().points();
+    }
+
+    /** Loads the points that the node lacks. An interrupted run may have left gaps among its last batches. */
     private void load(BenchCluster cluster, Path data) throws IOException {
+        long stored = storedPoints(cluster);
+        long skipped = stored >= rows
+                ? stored
+                : Math.max(0, stored / BenchCollection.BATCH_POINTS - BenchCollection.BATCHES_IN_FLIGHT)
+                        * BenchCollection.BATCH_POINTS;
+        LongStream.range(0, skipped).mapToObj(documents::point).forEach(this::track);
+        reports.time("load and index", cluster.processes().pid(NODE), () -> send(cluster, data));
+        reports.events().metadata("points loaded by this run", Long.toString(points - skipped));
+    }
+
+    private void track(Point point) {
+        nearest.add(point);
+        long id = point.id().number();
+        nearestRevised.add(Documents.changesOnRevision(id) ? revised.point(id) : point);
+        points++;
+    }
+
+    private void send(BenchCluster cluster, Path data) throws IOException {
         CollectionClient collection = cluster.connect(
                         config -> config.requestTimeout(BenchCluster.TIMEOUT).bulkLoad(isBulkLoad()))
                 .collection(COLLECTION);
         long startNs = System.nanoTime();
+        long firstBatch = points / BenchCollection.BATCH_POINTS;
         Load batches = Load.closed(BenchCollection.BATCHES_IN_FLIGHT, number -> {
-            List<Point> batch = documents.batch(number, rows);
-            batch.forEach(nearest::add);
-            points += batch.size();
+            List<Point> batch = documents.batch(firstBatch + number, rows);
+            batch.forEach(this::track);
             if (points % PROGRESS_POINTS < batch.size()) {
-                progress("%,d points sent after %.0f s", points, (System.nanoTime() - startNs) / 1e9);
+                double cpuSeconds = ProcStat.totalCpuSeconds(cluster.pids());
+                progress(
+                        "%,d points sent after %.0f s and %.0f s of CPU time",
+                        points, (System.nanoTime() - startNs) / 1e9, cpuSeconds);
             }
             return collection.upsertAsync(batch);
         });
-        batches.runUntil(() -> !mayLoadMore(data, startNs)).requireSuccess();
+        if (points < rows) {
+            batches.runUntil(() -> !mayLoadMore(data, startNs)).requireSuccess();
+        }
         if (points < MIN_POINTS) {
             throw new IOException("a limit was reached after " + points + " points, but " + MIN_POINTS
                     + " are needed; check --rows, --minutes and --min-free-gib");
@@ -191,14 +225,17 @@ public final class CapacityBenchmark extends ClusterBenchmark {
         return data.toFile().getUsableSpace() - bytes >= minFreeGib << 30;
     }
 
-    private void reopen(BenchCluster cluster, Path saved, Path data) throws IOException {
+    /** Restarts the node on a lasting directory, which the first run fills with the empty collection. */
+    private static void reopen(BenchCluster cluster, Path lasting) throws IOException {
+        Path data = cluster.processes().dataDirectory(NODE);
         cluster.processes().stop(NODE, NodeLifeCycle.TIMEOUT);
+        if (!Files.exists(lasting)) {
+            Directories.copy(data, lasting);
+        }
         Directories.deleteRecursively(data);
-        Subprocess.run(NodeLifeCycle.TIMEOUT, "mv", saved.toString(), data.toString());
+        Files.createSymbolicLink(data, lasting.toAbsolutePath());
         cluster.processes().start(NODE);
         cluster.awaitReady(NodeLifeCycle.TIMEOUT);
-        points = cluster.client().collection(COLLECTION).describe().points();
-        LongStream.range(0, points).mapToObj(documents::point).forEach(nearest::add);
     }
 
     private void measurePostgres(Path bin, Path home, double recall) throws IOException {

@@ -11,7 +11,9 @@ import java.util.stream.LongStream;
 
 /** Generates points like those of a retrieval application. A point depends only on its id. Thread-safe. */
 final class Documents {
-    private static final int TEXT_CHARS = 1_200;
+    /** One point in this many gets another vector when it is revised. */
+    static final int REVISED_INTERVAL = 10;
+
     private static final int VOCABULARY = 50_000;
     private static final int SOURCES = 4;
     private static final int TOPICS = 10;
@@ -19,6 +21,8 @@ final class Documents {
     private static final int CHUNKS_PER_FILE = 20;
 
     private final int dimension;
+    private final int textChars;
+    private final boolean isRevised;
     private final LatentVectors vectors;
 
     /** A subset of the points, defined by one payload field. */
@@ -54,8 +58,10 @@ final class Documents {
         }
     }
 
-    Documents(int dimension) {
+    Documents(int dimension, int textChars, boolean isRevised) {
         this.dimension = dimension;
+        this.textChars = textChars;
+        this.isRevised = isRevised;
         this.vectors = new LatentVectors(dimension);
     }
 
@@ -71,8 +77,12 @@ final class Documents {
                 .toList();
     }
 
+    static boolean changesOnRevision(long id) {
+        return id % REVISED_INTERVAL == 0;
+    }
+
     Point point(long id) {
-        return Point.of(id, vector(id))
+        return Point.of(id, vector(isRevised && changesOnRevision(id) ? Long.MAX_VALUE - id : id))
                 .payload(Points.payload(id)
                         .put("source", "source-" + id % SOURCES)
                         .put("topic", "topic-" + id / SOURCES % TOPICS)
@@ -92,10 +102,10 @@ final class Documents {
     }
 
     /** The frequencies of the words follow Zipf's law. */
-    private static String text(long id) {
+    private String text(long id) {
         SplittableRandom random = new SplittableRandom(id);
         StringBuilder text = new StringBuilder();
-        while (text.length() < TEXT_CHARS) {
+        while (text.length() < textChars) {
             text.append("word")
                     .append((int) Math.pow(VOCABULARY, random.nextDouble()))
                     .append(' ');

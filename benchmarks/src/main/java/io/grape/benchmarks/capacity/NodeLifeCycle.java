@@ -3,6 +3,7 @@ package io.grape.benchmarks.capacity;
 import io.grape.benchmarks.capacity.Documents.Subset;
 import io.grape.benchmarks.harness.BackgroundTask;
 import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.BenchCollection;
 import io.grape.benchmarks.harness.Load;
 import io.grape.benchmarks.harness.Outcome;
 import io.grape.benchmarks.harness.Points;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 
 /**
  * Takes a loaded node through the events that are expensive for a large collection. Mapped pages cannot be evicted
@@ -32,7 +34,7 @@ final class NodeLifeCycle {
 
     private static final int OVERWRITES = 20;
     private static final double WRITES_PER_SECOND = 20;
-    private static final List<Integer> EFS = List.of(128, 256, 512, 1024);
+    private static final List<Integer> EFS = List.of(32, 64, 128, 256, 512, 1024);
 
     private final BenchCluster cluster;
     private final Path data;
@@ -43,9 +45,14 @@ final class NodeLifeCycle {
     private CollectionClient collection;
 
     NodeLifeCycle(
-            BenchCluster cluster, Documents documents, long points, NearestDocuments nearest, CapacityReports reports) {
+            BenchCluster cluster,
+            Path data,
+            Documents documents,
+            long points,
+            NearestDocuments nearest,
+            CapacityReports reports) {
         this.cluster = cluster;
-        this.data = cluster.processes().dataDirectory(NODE);
+        this.data = data;
         this.documents = documents;
         this.points = points;
         this.reports = reports;
@@ -90,11 +97,28 @@ final class NodeLifeCycle {
         return meter.recall(this::search, Subset.ALL);
     }
 
+    /** Writes the points that differ in the revised documents. */
+    void overwriteTenth() throws IOException {
+        long span = (long) BenchCollection.BATCH_POINTS * Documents.REVISED_INTERVAL;
+        Load batches = Load.closed(
+                BenchCollection.BATCHES_IN_FLIGHT,
+                number -> collection.upsertAsync(LongStream.range(number * span, Math.min(points, (number + 1) * span))
+                        .filter(Documents::changesOnRevision)
+                        .mapToObj(documents::point)
+                        .toList()));
+        reports.time("overwrite a tenth and index", pid(), () -> {
+            batches.runRequests(Math.ceilDiv(points, span)).requireSuccess();
+            awaitIndexes();
+        });
+        meter.measureCached("after the overwrite", this::search, Subset.ALL);
+    }
+
     /** Kills the node, and measures its first requests with an empty page cache. */
     void killAndRestart() throws IOException {
         cluster.disconnect();
         cluster.processes().kill(NODE);
         startEvicted("start after a kill");
+        reports.time("first search", pid(), () -> search(documents.query(Integer.MAX_VALUE), Subset.ALL));
         reports.time("first write", pid(), () -> collection.upsert(documents.point(0)));
         meter.measure("first after a kill", this::search, Subset.ALL);
         reports.time(

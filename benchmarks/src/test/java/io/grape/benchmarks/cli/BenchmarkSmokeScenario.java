@@ -251,6 +251,16 @@ class BenchmarkSmokeScenario {
         }
     }
 
+    @Test
+    void capacityContinuesFromKeptData(@TempDir Path kept) throws Exception {
+        bench("capacity --quick --dir DIR --data " + kept);
+
+        CommandResult resumed = bench("capacity --quick --dir DIR --data " + kept);
+
+        assertThat(resumed.output()).doesNotContain("load and index");
+        assertThat(resumed.tableValue("first after a kill", "recall@10")).isGreaterThan(0.9);
+    }
+
     /** Resource usage may still be growing in such a short run, so either result is accepted. */
     @Test
     void soakHasNoUnexpectedErrorsAndExitCodeMatchesResult() throws Exception {

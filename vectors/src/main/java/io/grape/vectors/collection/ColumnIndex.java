@@ -209,7 +209,6 @@ final class ColumnIndex {
                 && indexer instanceof GraphIndexer graph
                 && policy.expectsMoreRows(
                         graph.quantizedRows() * (long) quantizedRowBytes(), config.maxUnindexedBytes())
-                && !isBacklogFull()
                 && graph.gainsByWaiting();
     }
 

@@ -28,7 +28,9 @@ final class Batches implements AutoCloseable {
     private final boolean isPossible;
     private volatile @Nullable Batch current;
     private long reservedBytes;
-    private long nextCheckRow = MIN_NODES;
+
+    /** The first batch starts late enough for every thread to see that it may wait for more rows. */
+    private long nextCheckRow = MIN_NODES + CHECK_INTERVAL_ROWS;
 
     Batches(VectorGraph graph, DiskBudget budget, GraphMemory memory) {
         this.graph = graph;
