@@ -10,22 +10,21 @@ import io.grape.vectors.segment.RecordTable;
 import io.grape.vectors.segment.RowTable;
 import io.grape.vectors.segment.StoreFiles;
 import java.lang.foreign.ValueLayout;
+import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.PriorityQueue;
-import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.ObjIntConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over a store's rows in ascending order of id, by merging sorted runs of row numbers. An instance serves one
  * order: that of the stored ids, or a {@link RowPosition.Order}.
  *
- * <p>Level n divides the rows into aligned runs of 64^n rows, each merged from 64 runs of the level below. A cursor
+ * <p>Level n divides the rows into aligned runs of 64^n rows. A cursor
  * covers its snapshot with the longest complete runs, so starting it costs a binary search in at most 63 runs per
- * level plus one run per 262,144 rows. Runs are built by the first cursor that needs them, so writes pay nothing.
- * They take 12 bytes of native memory per row.
+ * level plus one run per 262,144 rows. A run is sorted by the first cursor that needs it, so writes pay nothing, and a restart repeats only the longest ones.
+ * They take up to 12 bytes of native memory per row.
  *
- * <p>Thread-safe without locks: cursors that build the same run at the same time write identical values, and a
+ * <p>Thread-safe without locks: cursors that sort the same run at the same time write identical values, and a
  * cancelled cursor keeps the runs that it completed. Users must hold a pin.
  */
 final class IdOrder {
@@ -35,9 +34,12 @@ final class IdOrder {
     /** The cost of one step of a merge, in the units of {@link WorkMeter}. */
     private static final int STEP_COST = 512;
 
+    private static final VarHandle ENTRY = ValueLayout.JAVA_INT.varHandle();
+
     private final RecordTable rows;
+
+    /** Each entry is a row plus one. The first of a run is written last, so it is 0 until the run is sorted. */
     private final NativeArray[] levels = new NativeArray[TOP_LEVEL];
-    private final AtomicIntegerArray sortedRows = new AtomicIntegerArray(TOP_LEVEL);
 
     IdOrder(RowTable table) {
         this.rows = table.files().rows();
@@ -56,44 +58,16 @@ final class IdOrder {
 
     /** Returns the rows from {@code first} to the end of its section. All calls must read the same positions. */
     RowCursor cursor(int rowCount, RowPosition first, ObjIntConsumer<RowPosition> reader, WorkMeter meter) {
-        for (int level = 1; level <= TOP_LEVEL; level++) {
-            buildRuns(level, rowCount, reader, meter);
-        }
-        return merge(TOP_LEVEL, 0, rowCount, first, reader, meter);
-    }
-
-    private void buildRuns(int level, int rowCount, ObjIntConsumer<RowPosition> reader, WorkMeter meter) {
-        NativeArray target = levels[level - 1];
-        for (int start = sortedRows.get(level - 1); rowCount - start >= runLength(level); ) {
-            int end = start + runLength(level);
-            target.ensureCapacity(end);
-            RowCursor merged = merge(level - 1, start, end, null, reader, meter);
-            for (int position = start; position < end; position++) {
-                AddressSpace.ALL.set(ValueLayout.JAVA_INT, target.address(position), merged.next());
-            }
-            start = sortedRows.accumulateAndGet(level - 1, end, Math::max);
-        }
-    }
-
-    private static int runLength(int level) {
-        return 1 << (FAN_OUT_BITS * level);
-    }
-
-    /** Merges the rest of the section that contains {@code first}, or all rows if that is null. */
-    private RowCursor merge(
-            int maxLevel,
-            int from,
-            int to,
-            @Nullable RowPosition first,
-            ObjIntConsumer<RowPosition> reader,
-            WorkMeter meter) {
         PriorityQueue<Run> runs = new PriorityQueue<>((a, b) -> a.head.compare(b.head));
-        int start = from;
-        for (int level = maxLevel; level >= 0; level--) {
-            for (; to - start >= runLength(level); start += runLength(level)) {
+        int start = 0;
+        for (int level = TOP_LEVEL; level >= 0; level--) {
+            for (; rowCount - start >= runLength(level); start += runLength(level)) {
                 meter.charge(STEP_COST);
+                if (level > 0) {
+                    ensureSorted(levels[level - 1], start, runLength(level), reader, meter);
+                }
                 Run run = new Run(level, start, reader);
-                if (first == null ? run.moveTo(start) : run.seek(first)) {
+                if (run.seek(first)) {
                     runs.add(run);
                 }
             }
@@ -101,7 +75,7 @@ final class IdOrder {
         return () -> {
             meter.charge(STEP_COST);
             Run run = runs.poll();
-            if (run == null || (first != null && run.head.section() != first.section())) {
+            if (run == null || run.head.section() != first.section()) {
                 return StoreView.NO_ROW;
             }
             int row = run.row;
@@ -110,6 +84,26 @@ final class IdOrder {
             }
             return row;
         };
+    }
+
+    private static void ensureSorted(
+            NativeArray level, int start, int length, ObjIntConsumer<RowPosition> reader, WorkMeter meter) {
+        level.ensureCapacity(start + length);
+        if ((int) ENTRY.getAcquire(AddressSpace.ALL, level.address(start)) != 0) {
+            return;
+        }
+        int[] order = PositionSort.sort(length, (position, i) -> {
+            meter.charge(STEP_COST);
+            reader.accept(position, start + i);
+        });
+        for (int i = length - 1; i > 0; i--) {
+            ENTRY.set(AddressSpace.ALL, level.address(start + i), start + order[i] + 1);
+        }
+        ENTRY.setRelease(AddressSpace.ALL, level.address(start), start + order[0] + 1);
+    }
+
+    private static int runLength(int level) {
+        return 1 << (FAN_OUT_BITS * level);
     }
 
     /** A position in one sorted run. */
@@ -146,7 +140,7 @@ final class IdOrder {
                 return false;
             }
             position = next;
-            row = level == 0 ? next : AddressSpace.ALL.get(ValueLayout.JAVA_INT, levels[level - 1].address(next));
+            row = level == 0 ? next : AddressSpace.ALL.get(ValueLayout.JAVA_INT, levels[level - 1].address(next)) - 1;
             reader.accept(head, row);
             return true;
         }

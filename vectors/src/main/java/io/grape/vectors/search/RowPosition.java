@@ -16,6 +16,8 @@ public final class RowPosition {
     /** The section of the key records, which are ordered by prefix alone. No prefix has this value. */
     public static final long KEY_RECORDS = 1;
 
+    public static final int PARTS = 4;
+
     private static final int FRACTION_BITS = 40;
     private static final long PREFIX_MASK = -1L << 10;
     private static final long UUID_KIND = 2L << Byte.SIZE;
@@ -81,6 +83,14 @@ public final class RowPosition {
         long exponent = (idHigh == 0 ? Long.SIZE : 2L * Long.SIZE) - zeros;
         long fraction = leading << zeros << 1;
         return exponent << FRACTION_BITS | fraction >>> (Long.SIZE - FRACTION_BITS);
+    }
+
+    /** Writes the {@link #PARTS} in the order in which they are compared. */
+    public void copyTo(long[] parts, int offset) {
+        parts[offset] = section;
+        parts[offset + 1] = idHigh;
+        parts[offset + 2] = idLow;
+        parts[offset + 3] = keyPrefix;
     }
 
     /** Returns the section. */
