@@ -7,6 +7,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
 import io.grape.platform.JavaCommand;
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.kernel.CodeTiles;
 import io.grape.vectors.kernel.FastScan;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.kernel.SliceScan;
@@ -157,6 +158,9 @@ class ColdJvmTest {
             float[][] maxima = {new float[16], new float[48]};
             SliceScan[] scans = {new SliceScan(20), new SliceScan(384), new SliceScan(1_536)};
             long[] ruledOut = new long[SliceScan.WORDS];
+            CodeTiles[] tiles = {
+                new CodeTiles(20, Arena.global()), new CodeTiles(CodeTiles.MAX_DIMENSION, Arena.global())
+            };
             long before = THREADS.getCurrentThreadAllocatedBytes();
             for (int bytes = 64; bytes <= 8192; bytes += 64) {
                 for (int count = 0; count <= MAX_COUNT; count++) {
@@ -175,6 +179,9 @@ class ColdJvmTest {
                     scans[count % scans.length].ruleOut(zeros, count, count - 2, ruledOut);
                     Kernels.maxSigns(zeros, zeros, 16 * (1 + bytes / 512), 1 + count, 1, floats);
                     Kernels.maxCentroids(zeros, zeros, 1 + count * bytes / 64);
+                    Kernels.gridProjection(count % 2 == 0 ? floats : maxima[0], 1, count);
+                    tiles[count % 2].setQuery(0, zeros, 1, count);
+                    tiles[count % 2].findNearest(1, 1 + count % CodeTiles.MAX_RESULTS);
                 }
             }
             long allocatedBytes = THREADS.getCurrentThreadAllocatedBytes() - before;

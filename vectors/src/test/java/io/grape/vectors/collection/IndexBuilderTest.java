@@ -1,12 +1,16 @@
 package io.grape.vectors.collection;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.StoreCompaction;
 import io.grape.vectors.TestStores;
+import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.kernel.CodeTiles;
+import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
@@ -14,6 +18,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,10 +59,50 @@ class IndexBuilderTest {
         }
     }
 
+    @Test
+    void loadIsOnlyQuantizedUntilItEndsAndThenFormsOneBatch(@TempDir Path directory) {
+        assumeTrue(CodeTiles.isFast() && Kernels.startProbe().join(), "batches need SIMD");
+        Column column = Column.dense(0, 64, Metric.EUCLIDEAN);
+        AtomicBoolean isLoading = new AtomicBoolean(true);
+        IndexBuilder builder = new IndexBuilder(new IndexingPolicy() {
+            @Override
+            public boolean mayIndex(long unindexedBytes, long maxUnindexedBytes) {
+                return true;
+            }
+
+            @Override
+            public boolean expectsMoreRows(long quantizedBytes, long maxUnindexedBytes) {
+                return isLoading.get();
+            }
+        });
+        IndexConfig config = new IndexConfig(true, 2_000, 4_000L * column.vectorBytes(), GraphConfig::of);
+        try (VectorCollection points = VectorCollection.of(
+                TestStores.open(PointStoreConfig.of(directory, List.of(column), 1L << 30)), config)) {
+            builder.add(points);
+            IndexWorker worker = builder.newWorker(2);
+            append(points.points(), column, 7_000, new Random(1));
+            while (builder.doWork() + worker.doWork() > 0) {
+                assertThat(points.batchWork()).isZero();
+            }
+            assertThat(points.backlogRows()).isGreaterThan(5_000);
+            assertThat(points.isBacklogFull())
+                    .as("searches read only the signs")
+                    .isFalse();
+
+            isLoading.set(false);
+            while (builder.doWork() + worker.doWork() > 0) {
+                assertThat(points.isBacklogFull()).isFalse();
+            }
+
+            assertThat(points.batchWork()).isPositive();
+            assertThat(points.backlogRows()).isZero();
+        }
+    }
+
     private static void append(PointStore store, Column column, int points, Random random) {
-        float[] vector = new float[DIMENSION];
+        float[] vector = new float[column.dimension()];
         for (int point = 0; point < points; point++) {
-            for (int i = 0; i < DIMENSION; i++) {
+            for (int i = 0; i < vector.length; i++) {
                 vector[i] = random.nextFloat();
             }
             store.put(new Row().reset(0, random.nextLong(), 1).putDense(column, vector));
