@@ -36,6 +36,9 @@ final class IndexTask implements Runnable {
     /** Fewer changes cost searches too little to justify a flush before {@link #MAX_LAG_NS}. */
     private static final int MIN_EARLY_WRITES = 256;
 
+    /** After a crash, filters read the payloads of uncommitted rows. Fewer than this take about as long as a commit. */
+    private static final int MIN_ROWS_TO_COMMIT_ON_PAUSE = 1 << 12;
+
     private final Path directory;
     private final PointStore store;
     private final Consumer<VectorsException> onCorruption;
@@ -60,6 +63,7 @@ final class IndexTask implements Runnable {
     private boolean isMerged;
     private long lastBatchNs;
     private long lastCommitNs;
+    private long committedRowsRead;
     private long lastFailureNs;
 
     /** The latest snapshot, and the number of rows that it lacks in order to have the target layout. */
@@ -252,14 +256,21 @@ final class IndexTask implements Runnable {
             indexBatch(BATCH_ROWS);
         } else if (clock.nanoTime() - lastBatchNs >= MAX_LAG_NS) {
             replacePrevious(null);
+            if (rowsRead() - committedRowsRead >= MIN_ROWS_TO_COMMIT_ON_PAUSE) {
+                commit();
+            }
             mergeOnce();
         }
-        LuceneIndex open = Objects.requireNonNull(index);
         if (hasFinishedLongBuild() || clock.nanoTime() - lastCommitNs >= COMMIT_INTERVAL_NS) {
-            open.commit();
-            lastCommitNs = clock.nanoTime();
+            commit();
         }
-        return open.backlog() > 0;
+        return Objects.requireNonNull(index).backlog() > 0;
+    }
+
+    private void commit() throws IOException {
+        Objects.requireNonNull(index).commit();
+        committedRowsRead = rowsRead();
+        lastCommitNs = clock.nanoTime();
     }
 
     /** Reduces the number of segments, once per pause in the writes. */
@@ -337,6 +348,7 @@ final class IndexTask implements Runnable {
 
     private void closeFiles() {
         builtLayout = IndexLayout.EMPTY;
+        committedRowsRead = 0;
         publish(null);
         replacePrevious(null);
         if (index != null) {

@@ -147,6 +147,20 @@ class StoreIndexTest {
     }
 
     @Test
+    void crashInThePauseAfterALoadKeepsTheIndex() {
+        fixture.checkpoint();
+        while (!fixture.task.isBuilt()) {
+            fixture.task.run();
+        }
+        pause();
+        fixture.index.discard();
+        fixture.store.close();
+        fixture.open();
+        fixture.task.run();
+        assertThat(fixture.task.rowsRead()).isZero();
+    }
+
+    @Test
     void cleanRestartReadsNoPayload() {
         fixture.task.run();
         for (int restart = 0; restart < 2; restart++) {
