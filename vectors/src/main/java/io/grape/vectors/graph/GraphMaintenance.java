@@ -1,8 +1,8 @@
 package io.grape.vectors.graph;
 
+import io.grape.platform.AddressSpace;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import java.lang.foreign.MemorySegment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +21,7 @@ public final class GraphMaintenance {
     private final GraphInserter inserter;
     private final NodeFiles nodes;
     private final RowVectors rows;
+    private final int[] slots = new int[MAX_DEGREE];
     private int cursor;
     private int readableUpTo;
     private int end;
@@ -33,13 +34,13 @@ public final class GraphMaintenance {
     }
 
     /**
-     * Processes up to {@code limit} nodes.
+     * Runs up to {@code limit} steps, each of which reinserts one node or verifies several.
      *
      * @return the work count, or 0 if idle
      */
     public int doWork(int limit) {
         if (!graph.isVerified()) {
-            return verify(limit);
+            return verify((long) limit * Consolidation.NODES_PER_STEP);
         }
         return graph.unreachableAcquire().count() > 0 ? reinsertUnreachable(limit) : 0;
     }
@@ -75,10 +76,9 @@ public final class GraphMaintenance {
     }
 
     /**
-     * Verifies the code checksums of a reopened graph. Also rebuilds the in-degrees, unless the reachability check
-     * already did.
+     * Verifies the code checksums of a reopened graph. Also rebuilds the in-degrees, which no inserter uses meanwhile.
      */
-    private int verify(int limit) {
+    private int verify(long limit) {
         end = graph.indexedAcquire();
         int from = cursor;
         int connected = 0;
@@ -87,7 +87,7 @@ public final class GraphMaintenance {
                 requireReadable();
             }
             reencode(cursor, graph.countCorruptCodes(cursor));
-            connected += !graph.isReachabilityChecked() && countInEdges(cursor) ? 1 : 0;
+            connected += countInEdges(cursor) && !graph.isReachabilityChecked() ? 1 : 0;
             cursor++;
         }
         graph.addInserted(connected);
@@ -132,17 +132,17 @@ public final class GraphMaintenance {
 
     /** Adds a node's edges to the in-degrees and returns whether it has any. Skipped and removed nodes have none. */
     private boolean countInEdges(int node) {
-        MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
-        long links = nodes.linksOffset(node);
+        long links = nodes.linksAddress(node);
+        NodeFiles.readSlots(AddressSpace.ALL, links, slots);
         boolean connected = false;
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = NodeFiles.uncheckedNeighbor(memory, links, slot);
+            int neighbor = NodeFiles.neighborOf(slots[slot]);
             connected |= neighbor >= 0;
             if (neighbor >= 0 && neighbor < end) {
-                nodes.addInEdge(neighbor);
+                nodes.addInEdgePlain(neighbor);
             } else if (neighbor != -1) {
                 // A clean checkpoint has no out-of-range edges, so this one is corrupt.
-                NodeFiles.setNeighborRelease(memory, links, slot, -1);
+                NodeFiles.setNeighborRelease(AddressSpace.ALL, links, slot, -1);
             }
         }
         return connected;

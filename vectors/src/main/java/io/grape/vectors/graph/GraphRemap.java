@@ -31,7 +31,7 @@ public final class GraphRemap implements AutoCloseable {
         ENCODE,
         LINK,
         CHECK,
-        /** Replaces the anchors that were deleted, which needs the in-degrees that the check has counted. */
+        /** Replaces the anchors that were deleted, which needs the in-degrees of all lists. */
         ANCHOR,
         DONE
     }
@@ -181,6 +181,7 @@ public final class GraphRemap implements AutoCloseable {
             if (repair.after(slot) >= 0) {
                 NodeFiles.setEdgeRelease(
                         AddressSpace.ALL, links, degree++, repair.after(slot), repair.isEvictable(slot));
+                nodes.addInEdgePlain(repair.after(slot));
             }
         }
         if (repair.needsReinsertion()) {

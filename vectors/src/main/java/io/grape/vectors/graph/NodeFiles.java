@@ -179,7 +179,7 @@ final class NodeFiles implements AutoCloseable {
 
     /** Returns the id in a slot, which may be corrupt, or -1 if the slot is empty. */
     @HotPath
-    static int uncheckedNeighbor(MemorySegment memory, long links, int slot) {
+    private static int uncheckedNeighbor(MemorySegment memory, long links, int slot) {
         return ((int) SLOT.getAcquire(memory, links + ((long) slot << 2)) & ~EVICTABLE) - 1;
     }
 
@@ -287,7 +287,8 @@ final class NodeFiles implements AutoCloseable {
 
     /** Non-atomic version of {@link #addInEdge} for single-threaded recovery. */
     void addInEdgePlain(int node) {
-        COUNT.set(AddressSpace.ALL, inDegrees.address(node), inDegree(node) + 1);
+        long address = AddressSpace.bounded(inDegrees.address(node));
+        AddressSpace.ALL.set(ValueLayout.JAVA_INT, address, AddressSpace.ALL.get(ValueLayout.JAVA_INT, address) + 1);
     }
 
     /** Decrements a node's in-degree unless it would reach zero. Returns whether it was decremented. */

@@ -19,12 +19,11 @@ import java.util.Arrays;
  * <p>A live node is reported if there is no path to it from an entry point, if its list is empty, or if it lost more
  * than a third of its edges and so routes searches poorly.
  *
- * <p>Makes one sequential and one breadth-first pass, each reading 128 bytes per node. Runs once, before any search,
- * on a thread holding a reader pin.
+ * <p>Searches wait for it, so it reads the lists in two sequential passes. The second follows the paths in node order, and queues only the few
+ * nodes that are reached after their turn. Runs once, on a thread holding a reader pin.
  */
 final class ReachabilityCheck {
     private static final int MAX_DEGREE = NodeLayout.MAX_DEGREE;
-    private static final int PREFETCH_DISTANCE = 8;
 
     private final NodeFiles nodes;
     private final long[] bases;
@@ -38,13 +37,13 @@ final class ReachabilityCheck {
 
     private final NativeArray queue;
     private int checked;
-    private int expanded;
+
+    /** The second pass has expanded or queued each reached node below this one. */
+    private int swept;
+
     private int isolatedCount;
     private int queued;
     private int connectedCount;
-
-    @SuppressWarnings("UnusedVariable") // the store keeps the JIT from eliminating the loads
-    private int prefetchSink;
 
     /**
      * Creates a check.
@@ -64,25 +63,35 @@ final class ReachabilityCheck {
     }
 
     /**
-     * Visits up to {@code limit} nodes, to drop edges to unrecovered nodes, rebuild the in-degrees and follow the paths
+     * Visits up to {@code limit} nodes, to drop edges to unrecovered nodes and follow the paths
      * from the entry points. Returns whether the check is complete.
      */
     boolean step(long limit) {
         for (long i = 0; i < limit; i++) {
             if (checked < end) {
                 checkNeighbors(checked++);
-            } else if (queued == 0) {
-                replaceIsolatedEntries();
-                for (int entry = 0; entry < entries.count(); entry++) {
-                    visit(entries.node(entry));
+                if (checked == end) {
+                    visitEntries();
                 }
-            } else if (expanded < queued) {
-                expand(expanded++);
-            } else {
+            } else if (queued > 0) {
+                expand(AddressSpace.ALL.get(NodeFiles.INT, queue.address(--queued)));
+            } else if (swept == end) {
                 return true;
+            } else {
+                int node = swept++;
+                if ((reached[node >>> 6] & 1L << node) != 0) {
+                    expand(node);
+                }
             }
         }
         return false;
+    }
+
+    private void visitEntries() {
+        replaceIsolatedEntries();
+        for (int entry = 0; entry < entries.count(); entry++) {
+            visit(entries.node(entry));
+        }
     }
 
     /** Has a node reported even if it is reachable. */
@@ -103,7 +112,6 @@ final class ReachabilityCheck {
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
             int neighbor = slots[slot] - 1;
             if (neighbor >= 0 && neighbor < end) {
-                nodes.addInEdgePlain(neighbor);
                 retained++;
             } else if (neighbor != -1) {
                 AddressSpace.ALL.set(NodeFiles.INT, links + ((long) slot << 2), 0);
@@ -149,26 +157,18 @@ final class ReachabilityCheck {
         NodeFiles.readNeighbors(AddressSpace.ALL, links, slots);
     }
 
+    /** Queues a node that is new and below {@link #swept}. Either alone is unpredictable, so they share a branch. */
     private void visit(int node) {
         long word = reached[node >>> 6];
-        if ((word & 1L << node) == 0) {
-            reached[node >>> 6] = word | 1L << node;
+        reached[node >>> 6] = word | 1L << node;
+        if ((((word >>> node) & 1) | ((swept - 1 - node) >>> (Integer.SIZE - 1))) == 0) {
             queue.ensureCapacity(queued + 1);
             AddressSpace.ALL.set(NodeFiles.INT, queue.address(queued++), node);
         }
     }
 
-    private int queuedNode(int index) {
-        return AddressSpace.ALL.get(NodeFiles.INT, queue.address(index));
-    }
-
-    private void expand(int queueIndex) {
-        if (queueIndex + PREFETCH_DISTANCE < queued) {
-            long prefetchAddress = nodes.linksAddress(bases, queuedNode(queueIndex + PREFETCH_DISTANCE));
-            prefetchSink += AddressSpace.ALL.get(NodeFiles.INT, prefetchAddress)
-                    + AddressSpace.ALL.get(NodeFiles.INT, prefetchAddress + NodeLayout.CACHE_LINE_BYTES);
-        }
-        readNeighbors(nodes.linksAddress(bases, queuedNode(queueIndex)));
+    private void expand(int node) {
+        readNeighbors(nodes.linksAddress(bases, node));
         for (int slot : slots) {
             if (slot != 0) {
                 visit(slot - 1);

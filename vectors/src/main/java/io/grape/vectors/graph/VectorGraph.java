@@ -438,7 +438,7 @@ public final class VectorGraph implements AutoCloseable {
     }
 
     /**
-     * Returns whether a reachability check rebuilt the in-degrees during opening. Set before the graph is shared with
+     * Returns whether a reachability check counted the nodes during opening. Set before the graph is shared with
      * other threads.
      */
     boolean isReachabilityChecked() {
