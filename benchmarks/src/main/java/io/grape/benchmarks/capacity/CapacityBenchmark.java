@@ -175,9 +175,11 @@ public final class CapacityBenchmark extends ClusterBenchmark {
     }
 
     private void track(Point point) {
-        nearest.add(point);
+        float[] scores = nearest.score(point);
+        nearest.add(point, scores);
         long id = point.id().number();
-        nearestRevised.add(Documents.changesOnRevision(id) ? revised.point(id) : point);
+        // A revision keeps the payload.
+        nearestRevised.add(point, Documents.changesOnRevision(id) ? nearestRevised.score(revised.point(id)) : scores);
         points++;
     }
 

@@ -27,7 +27,10 @@ final class NearestDocuments {
     /** For each subset and query, the best points so far, worst first. */
     private final Map<Subset, List<PriorityQueue<Match>>> best = new EnumMap<>(Subset.class);
 
-    private record Match(long id, double score) {}
+    /** For each subset and query, the score that a further point must beat. */
+    private final float[][] thresholds;
+
+    private record Match(long id, float score) {}
 
     NearestDocuments(Documents documents, int queries) {
         components = new float[documents.dimension()][queries];
@@ -38,7 +41,9 @@ final class NearestDocuments {
                 components[i][query] = vector[i];
             }
         }
+        thresholds = new float[Subset.values().length][queries];
         for (Subset subset : Subset.values()) {
+            Arrays.fill(thresholds[subset.ordinal()], Float.NEGATIVE_INFINITY);
             best.put(
                     subset,
                     Stream.generate(() -> new PriorityQueue<>(Comparator.comparingDouble(Match::score)))
@@ -51,19 +56,19 @@ final class NearestDocuments {
         return products.length;
     }
 
-    void add(Point point) {
+    /** Returns the cosines of a point with the queries, apart from a factor per query. The next call overwrites them. */
+    float[] score(Point point) {
         float[] vector = ((Vector.Dense) point.vectors().values().iterator().next()).values();
-        Arrays.fill(products, 0);
         double squaredNorm = 0;
+        for (float component : vector) {
+            squaredNorm += (double) component * component;
+        }
+        float scale = (float) (1 / Math.sqrt(squaredNorm));
+        Arrays.fill(products, 0);
         for (int i = 0; i < vector.length; i++) {
-            squaredNorm += (double) vector[i] * vector[i];
-            addScaled(components[i], vector[i], products);
+            addScaled(components[i], scale * vector[i], products);
         }
-        for (Subset subset : Subset.values()) {
-            if (subset.contains(point)) {
-                offer(point.id().number(), Math.sqrt(squaredNorm), of(subset));
-            }
-        }
+        return products;
     }
 
     private static void addScaled(float[] values, float factor, float[] sums) {
@@ -72,15 +77,24 @@ final class NearestDocuments {
         }
     }
 
-    private void offer(long id, double norm, List<PriorityQueue<Match>> results) {
-        for (int query = 0; query < products.length; query++) {
-            PriorityQueue<Match> matches = results.get(query);
-            double score = products[query] / norm;
-            if (matches.size() < Points.K || score > matches.element().score()) {
-                matches.add(new Match(id, score));
+    /** Considers a point, given its {@link #score} by an instance with the same queries. */
+    void add(Point point, float[] scores) {
+        for (Subset subset : Subset.values()) {
+            if (subset.contains(point)) {
+                offer(point.id().number(), scores, of(subset), thresholds[subset.ordinal()]);
             }
-            if (matches.size() > Points.K) {
-                matches.remove();
+        }
+    }
+
+    private static void offer(long id, float[] scores, List<PriorityQueue<Match>> results, float[] limits) {
+        for (int query = 0; query < scores.length; query++) {
+            if (scores[query] > limits[query]) {
+                PriorityQueue<Match> matches = results.get(query);
+                matches.add(new Match(id, scores[query]));
+                if (matches.size() > Points.K) {
+                    matches.remove();
+                    limits[query] = matches.element().score();
+                }
             }
         }
     }

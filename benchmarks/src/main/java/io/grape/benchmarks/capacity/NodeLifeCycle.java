@@ -10,6 +10,7 @@ import io.grape.benchmarks.harness.Points;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionClient;
 import io.grape.client.collection.CollectionInfo;
+import io.grape.codecs.GrapeException;
 import io.grape.model.PayloadPath;
 import io.grape.model.Point;
 import io.grape.model.query.ScrollRequest;
@@ -33,6 +34,10 @@ final class NodeLifeCycle {
     static final Duration TIMEOUT = Duration.ofHours(2);
 
     private static final int OVERWRITES = 20;
+
+    /** Allows for the scrub. */
+    private static final long MAX_IDLE_BYTES_PER_SECOND = 50 << 20;
+
     private static final double WRITES_PER_SECOND = 20;
     private static final List<Integer> EFS = List.of(32, 64, 128, 256, 512, 1024);
 
@@ -74,7 +79,9 @@ final class NodeLifeCycle {
     double searchLoaded() throws IOException {
         meter.warmUpCode(this::search);
         meter.measure("after the load", this::search, Subset.ALL);
-        meter.measure("cached", this::search, Subset.ALL);
+        // The first audit has every vector read once.
+        Await.until("the node to stop reading", TIMEOUT, this::isDiskIdle);
+        meter.measureCached("cached", this::search, Subset.ALL);
         for (int ef : EFS) {
             meter.measureCached(
                     "cached, ef " + ef,
@@ -118,7 +125,6 @@ final class NodeLifeCycle {
         cluster.disconnect();
         cluster.processes().kill(NODE);
         startEvicted("start after a kill");
-        reports.time("first search", pid(), () -> search(documents.query(Integer.MAX_VALUE), Subset.ALL));
         reports.time("first write", pid(), () -> collection.upsert(documents.point(0)));
         meter.measure("first after a kill", this::search, Subset.ALL);
         reports.time(
@@ -207,6 +213,12 @@ final class NodeLifeCycle {
         return peakBytes;
     }
 
+    private boolean isDiskIdle() {
+        long before = DiskUsage.of(pid(), "").totalBytes();
+        BenchCluster.pause(1);
+        return DiskUsage.of(pid(), "").totalBytes() - before < MAX_IDLE_BYTES_PER_SECOND;
+    }
+
     private void awaitIndexes() {
         Await.until("the indexes", TIMEOUT, () -> {
             BenchCluster.pause(0.25);
@@ -218,8 +230,18 @@ final class NodeLifeCycle {
     private void startEvicted(String event) throws IOException {
         DiskUsage.evict(data);
         cluster.processes().start(NODE);
-        reports.time(event, pid(), () -> cluster.awaitReady(TIMEOUT));
+        reports.time(event + ", until the first answer", pid(), () -> Await.until("an answer", TIMEOUT, this::answers));
+        reports.time(event + ", from then until ready", pid(), () -> cluster.awaitReady(TIMEOUT));
         collection = connect(cluster);
+    }
+
+    private boolean answers() {
+        try {
+            collection = connect(cluster);
+            return search(documents.query(Integer.MAX_VALUE), Subset.ALL).length > 0;
+        } catch (GrapeException stillStarting) {
+            return false;
+        }
     }
 
     private int[] search(float[] query, Subset subset) {
