@@ -25,8 +25,7 @@ public record IndexSettings(
                 defaultValue = "0",
                 min = 0,
                 max = IndexSettings.MAX_BUILDERS,
-                description = "Number of indexing threads, or 0 for one per available processor; with more than one, "
-                        + "approximate results may differ between replicas")
+                description = "Number of indexing threads, or 0 for one per available processor")
         int builders,
 
         @Setting(
