@@ -188,6 +188,23 @@ class BatchIndexingTest {
     }
 
     @Test
+    void codesOfRowsThatAKillLostAreNotTakenForThoseOfTheirSuccessors() {
+        try (IndexedStore lost = open("store", SMOOTH)) {
+            IntStream.range(0, LIVE_ROWS).forEach(id -> put(lost.points(), id, 1, SMOOTH.row(id)));
+            lost.drain();
+            TestStores.checkpoint(lost.points(), 1);
+            IntStream.range(LIVE_ROWS, ROWS).forEach(id -> put(lost.points(), id, 1, SMOOTH.row(ROWS + id)));
+            lost.indexer().buildWork(200);
+        }
+        try (IndexedStore store = open("store", SMOOTH)) {
+            IntStream.range(LIVE_ROWS, 2 * LIVE_ROWS).forEach(id -> put(store.points(), id, 1, SMOOTH.row(id)));
+            store.drain();
+
+            assertThat(store.recall(queries(SMOOTH), 64)).isGreaterThan(0.98);
+        }
+    }
+
+    @Test
     void anyThreadFinishesTheStepsThatAnotherLeft() {
         try (IndexedStore store = withBacklog()) {
             try (GraphIndexer worker = store.indexer().newWorker()) {

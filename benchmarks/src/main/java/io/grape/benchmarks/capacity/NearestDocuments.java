@@ -28,7 +28,7 @@ final class NearestDocuments {
     private final Map<Subset, List<PriorityQueue<Match>>> best = new EnumMap<>(Subset.class);
 
     /** For each subset and query, the score that a further point must beat. */
-    private final float[][] thresholds;
+    private final Map<Subset, float[]> thresholds = new EnumMap<>(Subset.class);
 
     private record Match(long id, float score) {}
 
@@ -41,9 +41,10 @@ final class NearestDocuments {
                 components[i][query] = vector[i];
             }
         }
-        thresholds = new float[Subset.values().length][queries];
         for (Subset subset : Subset.values()) {
-            Arrays.fill(thresholds[subset.ordinal()], Float.NEGATIVE_INFINITY);
+            float[] limits = new float[queries];
+            Arrays.fill(limits, Float.NEGATIVE_INFINITY);
+            thresholds.put(subset, limits);
             best.put(
                     subset,
                     Stream.generate(() -> new PriorityQueue<>(Comparator.comparingDouble(Match::score)))
@@ -81,7 +82,7 @@ final class NearestDocuments {
     void add(Point point, float[] scores) {
         for (Subset subset : Subset.values()) {
             if (subset.contains(point)) {
-                offer(point.id().number(), scores, of(subset), thresholds[subset.ordinal()]);
+                offer(point.id().number(), scores, of(subset), Objects.requireNonNull(thresholds.get(subset)));
             }
         }
     }

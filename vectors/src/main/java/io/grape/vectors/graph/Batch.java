@@ -43,7 +43,16 @@ final class Batch implements AutoCloseable {
         /** Assigns all rows to parts. */
         ASSIGN,
         SEARCH,
-        DONE
+        DONE;
+
+        Phase next() {
+            return switch (this) {
+                case ENCODE -> TRAIN;
+                case TRAIN -> ASSIGN;
+                case ASSIGN -> SEARCH;
+                case SEARCH, DONE -> DONE;
+            };
+        }
     }
 
     private final VectorGraph graph;
@@ -182,7 +191,7 @@ final class Batch implements AutoCloseable {
         }
         hasFailed |= !succeeded;
         if (--runningSteps == 0 && (hasFailed || (nextTask == taskCount() && !hasUnfinishedPart()))) {
-            phase = hasFailed ? Phase.DONE : Phase.values()[phase.ordinal() + 1];
+            phase = hasFailed ? Phase.DONE : phase.next();
             nextTask = 0;
         }
     }

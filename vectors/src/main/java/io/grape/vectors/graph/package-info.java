@@ -8,7 +8,7 @@
  *
  * <p>Quantization follows extended RaBitQ (Gao et al., SIGMOD 2025). Neighbor selection follows HNSW (Malkov and
  * Yashunin 2018) and DiskANN (Subramanya et al., NeurIPS 2019). Consolidation of deletions follows FreshDiskANN
- * (Singh et al. 2021).
+ * (Singh et al. 2021). A large backlog is prepared in bulk, by a {@link Batch}.
  *
  * <table>
  *   <caption>Equivalent parameters</caption>

@@ -182,7 +182,7 @@ final class ArrayKernels {
         int sum = 0;
         for (int i = 0; i < length; i++) {
             for (int nibble = 0, previous = 0; nibble < 4; nibble++) {
-                int weight = used[i] == 0 ? 0 : 2 * ((words[i] >> 4 * nibble) & 15) - 15;
+                int weight = used[i] == 0 ? 0 : 2 * ((words[i] >> (4 * nibble)) & 15) - 15;
                 out[i + 3 * (i & -SHORT_LANES) + nibble * SHORT_LANES] = (char) (weight - 16 * previous);
                 sum += weight;
                 previous = weight;
@@ -330,8 +330,8 @@ final class ArrayKernels {
         float[] values = OPERANDS.get().floats(0, levels, CodeTiles.NIBBLES * count);
         for (int nibble = 0; nibble < CodeTiles.NIBBLES; nibble++) {
             for (int i = 0; i < count; i++) {
-                int low = (words[i] >>> 4 * nibble & 0xF) - CodeTiles.ZERO_LEVEL;
-                int high = (words[highOffset + i] >>> 4 * nibble & 0xF) - CodeTiles.ZERO_LEVEL;
+                int low = (words[i] >>> (4 * nibble) & 0xF) - CodeTiles.ZERO_LEVEL;
+                int high = (words[highOffset + i] >>> (4 * nibble) & 0xF) - CodeTiles.ZERO_LEVEL;
                 values[nibble * count + i] = high * highScale + low;
             }
         }

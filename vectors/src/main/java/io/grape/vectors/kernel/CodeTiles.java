@@ -152,8 +152,8 @@ public final class CodeTiles {
     }
 
     private static long moments(int twoLevels) {
-        long low = (twoLevels & 0xF) - ZERO_LEVEL;
-        long high = (twoLevels >> 4) - ZERO_LEVEL;
+        long low = (twoLevels & 0xFL) - ZERO_LEVEL;
+        long high = ((long) twoLevels >> 4) - ZERO_LEVEL;
         return ((low * low + high * high) << Integer.SIZE) + low + high;
     }
 

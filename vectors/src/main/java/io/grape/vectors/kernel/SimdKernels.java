@@ -619,7 +619,7 @@ final class SimdKernels {
             FloatVector sum6 = FloatVector.zero(FLOATS);
             FloatVector sum7 = FloatVector.zero(FLOATS);
             for (int i = 0; i != dimension * TILE_ROW_BYTES; i += TILE_ROW_BYTES) {
-                long column = bounded(queries + ((long) i * WIDTH >>> COLUMN_SHIFT));
+                long column = bounded(queries + (((long) i * WIDTH) >>> COLUMN_SHIFT));
                 long row = bounded(rows + i);
                 FloatVector a = FloatVector.fromMemorySegment(FLOATS, ALL, column, ORDER);
                 FloatVector b = FloatVector.fromMemorySegment(FLOATS, ALL, column + WIDTH, ORDER);
