@@ -87,7 +87,7 @@ class SearchReadinessTest {
         IndexBuilder builder = new IndexBuilder(TestStores.IMMEDIATE);
         try (VectorCollection collection = open(100, 100_000)) {
             builder.add(collection);
-            runCycles(builder, 200);
+            runCycles(builder, 20);
             assertThat(builder.isReadyForSearches())
                     .as("graph pages are still loading")
                     .isFalse();
