@@ -38,7 +38,11 @@ class BatchIndexingTest {
 
     @BeforeAll
     static void awaitKernels() {
-        assumeTrue(CodeTiles.isFast() && Kernels.startProbe().join(), "batches need SIMD");
+        assumeTrue(
+                CodeTiles.isFast()
+                        && Kernels.startProbe().join()
+                        && CodeTiles.startProbe().join(),
+                "batches need SIMD");
     }
 
     @Test

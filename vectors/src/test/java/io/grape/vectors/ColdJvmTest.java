@@ -150,6 +150,7 @@ class ColdJvmTest {
 
         public static void main(String[] arguments) {
             assertThat(Kernels.startProbe().join()).as("every kernel uses SIMD").isTrue();
+            assertThat(CodeTiles.startProbe().join()).isTrue();
             long zeros = Arena.global().allocate(1 << 20, 64).address();
             long[] codes = new long[MAX_COUNT + 1];
             Arrays.fill(codes, zeros);

@@ -1,12 +1,14 @@
 package io.grape.vectors.graph;
 
 import io.grape.platform.HotPath;
+import io.grape.vectors.kernel.CodeTiles;
 import io.grape.vectors.segment.DiskBudget;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayDeque;
 import java.util.BitSet;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,7 @@ final class Batch implements AutoCloseable {
 
     private static final int MIN_DEPTH = 4;
     private static final int DEPTH_DIVISOR = 12;
+    private static final long COMPILER_WAIT_NS = 1_000_000;
     private static final int ENCODED_ROWS_PER_STEP = 64;
 
     /**
@@ -153,6 +156,11 @@ final class Batch implements AutoCloseable {
 
     /** Runs one step, and returns false if the next depends on another thread. */
     boolean step() {
+        if (!CodeTiles.startProbe().isDone() && phase == Phase.TRAIN) {
+            // Scalar products would achieve little, and take the CPU from the compiler.
+            LockSupport.parkNanos(COMPILER_WAIT_NS);
+            return true;
+        }
         Worker worker = claim();
         if (worker == null) {
             return false;

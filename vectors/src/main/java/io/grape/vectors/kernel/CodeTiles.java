@@ -5,6 +5,7 @@ import io.grape.platform.HotPath;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
@@ -81,6 +82,11 @@ public final class CodeTiles {
     /** Returns whether the kernels can use SIMD, without which they are slower than comparing pair by pair. */
     public static boolean isFast() {
         return Kernels.isSimdSupported() && SimdSupport.HAS_FMA;
+    }
+
+    /** Like {@link Kernels#startProbe}, for the kernels of this class. */
+    public static CompletableFuture<Boolean> startProbe() {
+        return KernelProbe.Tiles.RESULT;
     }
 
     public static long nativeBytes(int dimension) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,10 +37,15 @@ final class KernelProbe {
     private static final int VECTOR_BYTES = SimdSupport.VECTOR_BYTES;
     private static final int INPUT_BYTES = 1 << 15;
 
-    /** Completes with whether every kernel uses SIMD. */
-    static final CompletableFuture<Boolean> RESULT = CompletableFuture.supplyAsync(
-            KernelProbe::run,
-            task -> CpuAffinity.unboundThreads("grape-kernels").newThread(task).start());
+    /** Completes with whether every kernel uses SIMD, apart from those of {@link Tiles}. */
+    static final CompletableFuture<Boolean> RESULT = start(KernelProbe::candidates);
+
+    /** The kernels of {@link CodeTiles} have their own probe, because most processes never use them. */
+    static final class Tiles {
+        static final CompletableFuture<Boolean> RESULT = start(KernelProbe::tileCandidates);
+
+        private Tiles() {}
+    }
 
     private KernelProbe() {}
 
@@ -71,7 +77,15 @@ final class KernelProbe {
         }
     }
 
-    private static boolean run() {
+    private static CompletableFuture<Boolean> start(LongFunction<List<Candidate>> candidates) {
+        return CompletableFuture.supplyAsync(
+                () -> run(candidates),
+                task -> CpuAffinity.unboundThreads("grape-kernels")
+                        .newThread(task)
+                        .start());
+    }
+
+    private static boolean run(LongFunction<List<Candidate>> candidates) {
         if (SimdSupport.UNSUPPORTED_REASON != null) {
             LOGGER.warn("Using scalar kernels: {}", SimdSupport.UNSUPPORTED_REASON);
             return false;
@@ -82,11 +96,8 @@ final class KernelProbe {
                 SimdSupport.HAS_FMA);
         long startNs = System.nanoTime();
         try (Arena arena = Arena.ofConfined()) {
-            long zeros = arena.allocate(INPUT_BYTES, VECTOR_BYTES).address();
-            List<Candidate> candidates = new ArrayList<>(candidates(zeros));
-            candidates.addAll(buildCandidates(
-                    zeros, arena.allocate(INPUT_BYTES, VECTOR_BYTES).address()));
-            List<Kernel> scalar = probe(candidates);
+            List<Kernel> scalar = probe(
+                    candidates.apply(arena.allocate(INPUT_BYTES, VECTOR_BYTES).address()));
             LOGGER.info(
                     "Kernel probe finished: scalar={} elapsedMs={}",
                     scalar,
@@ -163,21 +174,21 @@ final class KernelProbe {
                 new Candidate(Kernel.MAX_CENTROIDS, (simd, shape) -> {
                     int _ = (int) simd.invokeExact(zeros, zeros, 1 + shape);
                 }),
+                new Candidate(Kernel.GRID_SUMS, (simd, shape) -> {
+                    long _ = (long) simd.invokeExact(floats, 0, shape % 3 * VECTOR_BYTES / Float.BYTES, 1f, 1f);
+                }),
                 new Candidate(Kernel.FLETCHER, (simd, shape) -> {
                     simd.invokeExact(zeros, bytes(shape), lanes);
                 }));
     }
 
-    /** Lists the kernels that only indexing uses. */
-    private static List<Candidate> buildCandidates(long zeros, long output) {
+    private static List<Candidate> tileCandidates(long zeros) {
+        long output = zeros + INPUT_BYTES / 2;
         int[] ints = new int[CodeTiles.MAX_RESULTS * CodeTiles.QUERIES];
         int[] results = ints.clone();
         float[] floats = new float[CodeTiles.MAX_TARGETS];
         float[] sums = new float[CodeTiles.TILE_TARGETS * CodeTiles.QUERIES / 2];
         return List.of(
-                new Candidate(Kernel.GRID_SUMS, (simd, shape) -> {
-                    long _ = (long) simd.invokeExact(floats, 0, shape % 3 * VECTOR_BYTES / Float.BYTES, 1f, 1f);
-                }),
                 new Candidate(Kernel.UNPACK_LEVELS, (simd, shape) -> {
                     simd.invokeExact(ints, bytes(shape) / Float.BYTES, shape, 1f, output);
                 }),
