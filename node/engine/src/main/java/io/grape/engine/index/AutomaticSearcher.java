@@ -37,6 +37,9 @@ final class AutomaticSearcher implements AutoCloseable {
     /** Reads the same store view as {@code explicit}. A store without indexes passes null. */
     AutomaticSearcher(@Nullable AutomaticIndexes indexes, IndexView explicit) {
         this.indexes = indexes;
+        if (indexes != null) {
+            indexes.task().awaitOpening(explicit.meter());
+        }
         this.snapshot =
                 indexes == null ? null : indexes.task().acquire(explicit.store().sequence());
         this.view = explicit.withIndex(snapshot);

@@ -5,12 +5,14 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.search.StoreView;
+import io.grape.vectors.search.WorkMeter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.agrona.concurrent.NanoClock;
@@ -36,10 +38,16 @@ final class IndexTask implements Runnable {
     /** Fewer changes cost searches too little to justify a flush before {@link #MAX_LAG_NS}. */
     private static final int MIN_EARLY_WRITES = 256;
 
-    /** After a crash, filters read the payloads of uncommitted rows. Fewer than this take about as long as a commit. */
-    private static final int MIN_ROWS_TO_COMMIT_ON_PAUSE = 1 << 12;
+    /** Filters read the payloads of rows that the index lacks. Fewer than this take about as long as a commit or an opening. */
+    private static final int MIN_ROWS_WORTH_FILES = 1 << 12;
+
+    private static final long OPENING_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** A new process reads about this many payloads in that time. */
+    private static final int ROWS_PER_OPENING_POLL = 100;
 
     private final Path directory;
+    private final boolean hadFiles;
     private final PointStore store;
     private final Consumer<VectorsException> onCorruption;
     private final ObjLongConsumer<Runnable> scheduler;
@@ -77,6 +85,7 @@ final class IndexTask implements Runnable {
             ObjLongConsumer<Runnable> scheduler,
             NanoClock clock) {
         this.directory = directory;
+        this.hadFiles = Files.exists(directory);
         this.store = store;
         this.onCorruption = onCorruption;
         this.scheduler = scheduler;
@@ -119,6 +128,15 @@ final class IndexTask implements Runnable {
                         && snapshot.reader().tryIncRef()
                 ? snapshot
                 : null;
+    }
+
+    /** Waits until the files of an earlier process are open, but for no longer than it would take to read all payloads. */
+    void awaitOpening(WorkMeter meter) {
+        long rows = hadFiles && store.size() >= MIN_ROWS_WORTH_FILES ? store.size() : 0;
+        for (; rows > 0 && isOpening() && !closed; rows -= ROWS_PER_OPENING_POLL) {
+            LockSupport.parkNanos(OPENING_POLL_NS);
+            meter.charge((long) ROWS_PER_OPENING_POLL * IndexSegment.SEEK_COST);
+        }
     }
 
     long pendingRows() {
@@ -256,7 +274,7 @@ final class IndexTask implements Runnable {
             indexBatch(BATCH_ROWS);
         } else if (clock.nanoTime() - lastBatchNs >= MAX_LAG_NS) {
             replacePrevious(null);
-            if (rowsRead() - committedRowsRead >= MIN_ROWS_TO_COMMIT_ON_PAUSE) {
+            if (rowsRead() - committedRowsRead >= MIN_ROWS_WORTH_FILES) {
                 commit();
             }
             mergeOnce();

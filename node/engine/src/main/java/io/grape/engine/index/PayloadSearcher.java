@@ -39,11 +39,13 @@ public final class PayloadSearcher implements AutoCloseable {
         private @Nullable IndexSnapshot snapshot;
         private @Nullable AutomaticSearcher automatic;
         private IndexView view;
+        private boolean mayBeOpening;
 
         Source(Object cacheKey, @Nullable IndexSnapshot snapshot, IndexView view) {
             this.cacheKey = cacheKey;
             this.snapshot = snapshot;
             this.view = view;
+            this.mayBeOpening = snapshot == null;
         }
     }
 
@@ -195,13 +197,14 @@ public final class PayloadSearcher implements AutoCloseable {
      */
     public long indexedPoints(PayloadPath path) {
         return source.view.schema().indexes().containsKey(path)
-                ? read(() -> FieldScan.countRows(source.view, path, visible))
+                ? readNow(() -> FieldScan.countRows(source.view, path, visible))
                 : 0;
     }
 
     /** Releases the index files. Selections remain valid until the store view ends. */
     @Override
     public void close() {
+        source.mayBeOpening = false;
         releaseSnapshot();
         if (source.automatic != null) {
             source.automatic.close();
@@ -270,10 +273,25 @@ public final class PayloadSearcher implements AutoCloseable {
 
     /** Returns the current view, which loses its index if a {@link #read} finds damage. */
     IndexView view() {
+        awaitIndex();
         return source.view;
     }
 
+    /** Only reads that need the index wait for it, so a plain search after a restart does not. */
+    private void awaitIndex() {
+        if (source.mayBeOpening) {
+            source.mayBeOpening = false;
+            source.snapshot = owner.acquireOnceOpen(source.view);
+            source.view = source.view.withIndex(source.snapshot);
+        }
+    }
+
     <T> T read(Read<T> read) {
+        awaitIndex();
+        return readNow(read);
+    }
+
+    private <T> T readNow(Read<T> read) {
         try {
             return read.run();
         } catch (IOException ex) {
@@ -292,6 +310,6 @@ public final class PayloadSearcher implements AutoCloseable {
         }
         owner.reportDamage(source.snapshot, failure);
         releaseSnapshot();
-        return read(read);
+        return readNow(read);
     }
 }

@@ -222,6 +222,16 @@ public final class StoreIndex {
         }
     }
 
+    /** Returns a snapshot for a view that began without one, if {@link IndexTask#awaitOpening} yields it. The caller releases it. */
+    @Nullable
+    IndexSnapshot acquireOnceOpen(IndexView view) {
+        if (task == null) {
+            return null;
+        }
+        task.awaitOpening(view.meter());
+        return task.acquire(view.store().sequence());
+    }
+
     @Nullable
     AutomaticIndexes automatic() {
         return automatic;

@@ -114,6 +114,30 @@ class StoreIndexTest {
     }
 
     @Test
+    void filterAfterACrashWaitsForTheIndexToOpen() throws IOException {
+        fixture.checkpoint();
+        commitIndexAndCrash();
+        fixture.open();
+        WorkMeter indexingThread = _ -> {
+            if (fixture.index.isOpening()) {
+                fixture.task.run();
+            }
+        };
+        try (StoreView view = fixture.store.newView().begin();
+                PayloadSearcher searcher = fixture.index.searcher(view, fixture.schema, indexingThread)) {
+            assertThat(searcher.select(TAGGED).indexes()).containsExactlyInAnyOrder("tag", "n");
+        }
+    }
+
+    @Test
+    void filterAfterACrashReadsPayloadsIfTheIndexStaysClosed() throws IOException {
+        fixture.checkpoint();
+        commitIndexAndCrash();
+        fixture.open();
+        assertAnswers();
+    }
+
+    @Test
     void recoveryAfterACrashTouchesNoPayload() throws IOException {
         fixture.checkpoint();
         commitIndexAndCrash();
