@@ -60,10 +60,12 @@ final class StageReader {
 
     private GroupResult run(List<Stage> stages, StageShards shards, ReadMeter meter) {
         boolean areLookups = true;
+        boolean areTotals = true;
         for (Stage stage : stages) {
             areLookups &= IdLookup.accepts(stage, read.collection().schema());
+            areTotals &= isTotal(stage);
         }
-        if (!areLookups) {
+        if (!areLookups && !areTotals) {
             read.countAsSearch();
         }
         // Starting a helper takes longer than counting the points of every index.
@@ -75,6 +77,12 @@ final class StageReader {
         shards.recordLoad();
         ShardCoverage coverage = shards.coverage(read.ownership().coverage());
         return new GroupResult(read.index(), coverage.count(), coverage.hash(), sealedShards(results), results);
+    }
+
+    /** Clients poll these while they wait for a load or an index, which would yield to them if they counted as searches. */
+    private static boolean isTotal(Stage stage) {
+        return stage instanceof Stage.IndexedPoints
+                || (stage instanceof Stage.Count count && count.filter().isAll());
     }
 
     /** Captures what the runners need, because a helper may open one after this reader has begun another read. */

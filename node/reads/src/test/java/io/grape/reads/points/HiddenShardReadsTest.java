@@ -22,6 +22,7 @@ import io.grape.codecs.sbe.StatusReplyDecoder;
 import io.grape.common.security.Principal;
 import io.grape.engine.trace.RequestTrace;
 import io.grape.engine.trace.RequestTracer;
+import io.grape.model.PayloadPath;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
@@ -155,6 +156,15 @@ class HiddenShardReadsTest {
                     .map(hit -> hit.id().low())
                     .containsExactlyInAnyOrderElementsOf(visibleIds);
         }
+    }
+
+    @Test
+    void pollingTheProgressOfALoadDoesNotSlowItDownAsSearchesDo() {
+        run(new Stage.Count(Filter.all()));
+        run(new Stage.IndexedPoints(PayloadPath.parse("tag")));
+        assertThat(context.counters().get(QueryCounter.STARTED_SEARCHES)).isZero();
+        run(Stage.Points.of(QueryRequest.nearest(0f)));
+        assertThat(context.counters().get(QueryCounter.STARTED_SEARCHES)).isOne();
     }
 
     @Test
