@@ -133,6 +133,33 @@ class VectorCollectionTest {
     }
 
     @Test
+    void checkpointDuringABacklogWaitsUntilTheGraphHasGrown() throws IOException {
+        try (VectorCollection collection = open(50, 1_000)) {
+            fill(collection, 0, 640);
+            while (collection.buildWork(10) > 0) {}
+            collection.requestIndexCheckpoint();
+            collection.buildWork(1);
+            Path manifest = directory.resolve("graph.manifest");
+            byte[] first = Files.readAllBytes(manifest);
+
+            fill(collection, 640, 700);
+            collection.buildWork(10);
+            collection.requestIndexCheckpoint();
+            collection.buildWork(20);
+            assertThat(manifest).hasBinaryContent(first);
+            collection.buildWork(25);
+            byte[] second = Files.readAllBytes(manifest);
+            assertThat(second).as("after growing by a 32nd").isNotEqualTo(first);
+
+            collection.requestIndexCheckpoint();
+            while (collection.buildWork(10) > 0) {}
+            assertThat(Files.readAllBytes(manifest))
+                    .as("once the backlog is gone")
+                    .isNotEqualTo(second);
+        }
+    }
+
+    @Test
     void collectionWithIndexDisabledHasNoGraph() {
         try (VectorCollection collection = VectorCollection.of(
                 TestStores.open(config(directory, DIMENSION, Metric.COSINE)), IndexConfig.disabled())) {

@@ -28,6 +28,9 @@ final class ColumnIndex {
     /** Limits a backlog of short vectors to a few minutes of indexing. */
     private static final int MIN_QUANTIZED_ROW_BYTES = 128;
 
+    /** Insertions change lists all over a graph, so a checkpoint writes most of it however few they are. */
+    private static final int MAX_ROWS_WRITTEN_PER_INSERTION = 32;
+
     private final PointStore store;
     private final IndexConfig config;
     private final Column column;
@@ -38,6 +41,7 @@ final class ColumnIndex {
     private volatile boolean isPaused;
     private volatile boolean checkpointRequested;
     private boolean backlogWarningLogged;
+    private long checkpointedRows;
     private long owedAuditNs;
 
     /** Number of key records among the first {@link #examinedRows} rows. Only the builder thread writes either. */
@@ -237,8 +241,13 @@ final class ColumnIndex {
     void checkpointIndex() {
         checkpointRequested = false;
         if (indexer instanceof GraphIndexer graph && graph.isDirty()) {
+            checkpointedRows = graph.indexedRows();
             graph.checkpoint();
         }
+    }
+
+    private boolean isCheckpointEarly() {
+        return backlogRows() > 0 && (indexedRows() - checkpointedRows) * MAX_ROWS_WRITTEN_PER_INSERTION < indexedRows();
     }
 
     /** Checkpoints the graph if requested, and returns the work count. Builder thread only. */
@@ -258,7 +267,7 @@ final class ColumnIndex {
      */
     int buildWork(int limit) {
         store.requireColumn(column.id());
-        int checkpointed = checkpointIfRequested();
+        int checkpointed = checkpointRequested && isCheckpointEarly() ? 0 : checkpointIfRequested();
         if (!config.enabled()) {
             return checkpointed;
         }
