@@ -1,16 +1,11 @@
 package io.grape.client.internal.session;
 
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.ErrorReason;
 import java.util.concurrent.TimeUnit;
 
 /** Decides whether, where and when the client retries a rejected request. Stateless. */
 final class RetryPolicy {
     private static final int MAX_BACKOFF_DOUBLINGS = 3;
-
-    /** Indexing holds writes back for minutes, and the node receives and checks every attempt. */
-    private static final int MAX_INDEXING_DOUBLINGS = 5;
-
     private static final int MAX_MIGRATING_WRITE_DOUBLINGS = 5;
     private static final long INITIAL_MIGRATION_BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long MAX_REDIRECT_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(64);
@@ -58,10 +53,8 @@ final class RetryPolicy {
             int doublings = isWrite ? MAX_MIGRATING_WRITE_DOUBLINGS : MAX_BACKOFF_DOUBLINGS;
             return Math.min(retryAfterNs, INITIAL_MIGRATION_BACKOFF_NS << Math.min(backoffs, doublings));
         }
-        int doublings =
-                rejection.details().reason() == ErrorReason.INDEXING ? MAX_INDEXING_DOUBLINGS : MAX_BACKOFF_DOUBLINGS;
         return rejection.code() == ErrorCode.BACK_PRESSURE
-                ? retryAfterNs << Math.min(backoffs, doublings)
+                ? retryAfterNs << Math.min(backoffs, MAX_BACKOFF_DOUBLINGS)
                 : retryAfterNs;
     }
 

@@ -3,7 +3,6 @@ package io.grape.client.internal.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.RetryAdvice;
-import io.grape.codecs.BackPressure;
 import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.sbe.ErrorCode;
 import java.util.EnumSet;
@@ -42,13 +41,6 @@ class RetryPolicyTest {
         assertThat(RetryPolicy.backoffNs(rejection, 0, true)).isEqualTo(10_000_000);
         assertThat(RetryPolicy.backoffNs(rejection, 2, true)).isEqualTo(40_000_000);
         assertThat(RetryPolicy.backoffNs(rejection, 9, true)).isEqualTo(80_000_000);
-    }
-
-    @Test
-    void indexingBackoffHasAHigherCap() {
-        var rejection = new Rejection(1, 2, ErrorCode.BACK_PRESSURE, 10, -1, BackPressure.INDEXING.details(), "");
-        assertThat(RetryPolicy.backoffNs(rejection, 0, true)).isEqualTo(10_000_000);
-        assertThat(RetryPolicy.backoffNs(rejection, 9, true)).isEqualTo(320_000_000);
     }
 
     @Test
