@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the startup work that the first searches do not need, in order, on a background thread. That thread opens or rebuilds the
- * id maps of existing stores. If no store exists, it loads the id map's classes instead, so that the first collection does not stall
+ * id maps of existing stores. It then loads the id map's remaining classes, so that the first write does not stall
  * the apply thread. This takes seconds, so stores opened later (by snapshot installation or compaction) load their id maps on a
  * separate thread. Thread-safe.
  */
@@ -30,7 +30,10 @@ final class StoreStartup {
     private final Path directory;
     private final ExecutorService startupThread = OnDemandPool.create(1, "grape-background");
     private final ExecutorService laterIdMaps = OnDemandPool.create(1, "grape-id-maps");
-    private final JoinableTask<Boolean> classLoading = new JoinableTask<>(this::loadClasses);
+    private final JoinableTask<Boolean> classLoading = new JoinableTask<>(() -> {
+        IdMap.loadClasses();
+        return true;
+    });
     private volatile boolean hasOpenedStore;
     private volatile boolean isStarted;
     private volatile boolean isCancelled;
@@ -76,15 +79,6 @@ final class StoreStartup {
     void awaitTermination() {
         shutdownAndAwait(startupThread);
         shutdownAndAwait(laterIdMaps);
-    }
-
-    /** Loads the id map's classes, unless opening an existing store has done so. Returns whether it did. */
-    private boolean loadClasses() {
-        if (hasOpenedStore) {
-            return false;
-        }
-        IdMap.loadClasses();
-        return true;
     }
 
     private Runnable unlessCancelled(Runnable task) {

@@ -20,8 +20,9 @@ import org.slf4j.LoggerFactory;
  * Maps each id that occurs in a store to its latest row. Deleted ids stay until compaction, so that older snapshots
  * can still find them.
  *
- * <p>The map is built from verified rows whenever the store is opened, and has no file: if a file were damaged, a
- * lookup that finds nothing could not be told from a correct one.
+ * <p>The map has no file: if a file were damaged, a lookup that finds nothing could not be told from a correct one.
+ * Opening a store builds its {@link InitialRows} from verified rows. The tables hold only the ids that have been written
+ * since, but have room for all.
  *
  * <p>It grows {@linkplain IdMapSizes one part at a time}. A background thread creates the larger table. The writer
  * then copies a few hundred entries at intervals, and applies its writes to both tables. Readers use the old table
@@ -39,6 +40,7 @@ public final class IdMap implements AutoCloseable {
     private final DiskBudget budget;
     private final ReaderPins pins;
     private final RowIds rows;
+    private final InitialRows initialRows;
     private final PointKey scratchKey = new PointKey();
     private final RowEntry scratchEntry = new RowEntry();
     private volatile IdTables current;
@@ -55,7 +57,8 @@ public final class IdMap implements AutoCloseable {
     /** The current stage, or the next one once its memory is reserved. */
     private volatile int reservedStage;
 
-    private IdMap(IdTables tables, RowIds rows, DiskBudget budget, ReaderPins pins) {
+    private IdMap(InitialRows initialRows, IdTables tables, RowIds rows, DiskBudget budget, ReaderPins pins) {
+        this.initialRows = initialRows;
         this.current = tables;
         this.reservedStage = tables.stage();
         this.rows = rows;
@@ -84,25 +87,13 @@ public final class IdMap implements AutoCloseable {
             // The store already used this space, so skip the limit check, as for its existing files.
             budget.reserveUnchecked(IdMapSizes.bytes(stage));
         }
-        IdTables tables = IdTables.create(stage);
-        PointKey key = new PointKey();
-        RowEntry entry = new RowEntry();
-        try {
-            for (long row = 0; row < rows.rowCount(); row++) {
-                rows.read(row, key, entry);
-                tables.put(key, entry);
-            }
-        } catch (RuntimeException e) {
-            tables.close();
-            throw e;
-        }
-        return new IdMap(tables, rows, budget, pins);
+        return new IdMap(InitialRows.of(rows), IdTables.create(stage), rows, budget, pins);
     }
 
-    /** Looks up an id and returns whether it has a row. Fills {@code using} only if it does. */
+    /** Looks up an id and returns whether it has a row, which is then in {@code using}. */
     @HotPath
     public boolean get(PointKey key, RowEntry using) {
-        return current.tableOf(key).map().getUsing(key, using) != null;
+        return current.tableOf(key).map().getUsing(key, using) != null || initialRows.get(key, using);
     }
 
     /**
@@ -118,7 +109,15 @@ public final class IdMap implements AutoCloseable {
         update = query;
         query.updateLock().lock();
         MapEntry<PointKey, RowEntry> existing = query.entry();
-        return existing == null ? -1 : existing.value().getUsing(scratchEntry).row();
+        if (existing != null) {
+            return existing.value().getUsing(scratchEntry).row();
+        }
+        try {
+            return initialRows.get(key, scratchEntry) ? scratchEntry.row() : -1;
+        } catch (VectorsException damagedRow) {
+            endUpdate();
+            throw damagedRow;
+        }
     }
 
     /** Sets the latest two rows of the id that is being updated, without another lookup. */
@@ -296,5 +295,6 @@ public final class IdMap implements AutoCloseable {
             next.close();
         }
         current.close();
+        initialRows.close();
     }
 }

@@ -1,17 +1,12 @@
 package io.grape.vectors.id;
 
 import io.grape.platform.HotPath;
-import io.grape.platform.RowHash;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /** The tables of an {@link IdMap} at one {@linkplain IdMapSizes stage}. Successive stages share unchanged tables. */
 record IdTables(int stage, List<IdTable> parts) {
-    /** Keeps clients from choosing ids that overfill one part. It affects neither results nor sizes. */
-    private static final long SALT = new SplittableRandom().nextLong();
-
     static IdTables create(int stage) {
         if (!IdMapSizes.isDivided(stage)) {
             return new IdTables(stage, List.of(IdTable.create(IdMapSizes.capacity(stage))));
@@ -53,8 +48,7 @@ record IdTables(int stage, List<IdTable> parts) {
 
     @HotPath
     private int partOf(PointKey key) {
-        long hash = RowHash.mix(RowHash.mix(key.idHigh() ^ SALT) + key.idLow());
-        return (int) Math.unsignedMultiplyHigh(hash, parts.size());
+        return (int) Math.unsignedMultiplyHigh(key.hash(), parts.size());
     }
 
     @HotPath

@@ -1,7 +1,7 @@
 package io.grape.vectors.id;
 
 /**
- * The view of a store's rows used to rebuild the id map.
+ * The view of a store's rows that the id map needs. Any thread that may use the map may read them.
  */
 public interface RowIds {
     /** Returns the number of rows, including deleted rows. */

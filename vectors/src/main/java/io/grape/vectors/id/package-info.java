@@ -1,7 +1,7 @@
 /**
- * The persistent off-heap map from point id to row, built on Chronicle Map. Start with {@link IdMap}.
+ * The off-heap map from point id to row, built on Chronicle Map. Start with {@link IdMap}.
  *
- * <p>The map is derived state and is rebuilt from the segments whenever it may not match them. The store's writer
+ * <p>The map is derived state and is rebuilt from the segments whenever a store is opened. The store's writer
  * thread updates it, and any reader that holds a pin may look up ids.
  */
 @NullMarked
