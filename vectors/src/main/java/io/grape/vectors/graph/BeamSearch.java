@@ -313,7 +313,7 @@ final class BeamSearch {
                 || !isWithin(node, beam.node(first + 2), limit)) {
             return false;
         }
-        NodeFiles.readSlots(AddressSpace.ALL, nodes.linksAddress(node), slots);
+        NodeFiles.readSlots(nodes.linksAddress(node), slots);
         int near = 0;
         for (int slot = 0; slot < MAX_DEGREE && near < minNeighbors; slot++) {
             int neighbor = NodeFiles.neighborOf(slots[slot]);
@@ -372,7 +372,7 @@ final class BeamSearch {
     /** Adds the matching nodes of a list to the candidates, and returns their number, including visited ones. */
     @HotPath
     private int addMatchingNeighbors(long links, long[] matches) {
-        NodeFiles.readSlots(AddressSpace.ALL, links, slots);
+        NodeFiles.readSlots(links, slots);
         int mask = 0;
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
             int neighbor = NodeFiles.neighborOf(slots[slot]);
@@ -577,7 +577,7 @@ final class BeamSearch {
     @HotPath
     void collectUnvisitedNeighbors(int node) {
         ensureVisitedCapacity();
-        NodeFiles.readSlots(AddressSpace.ALL, nodes.linksAddress(node), slots);
+        NodeFiles.readSlots(nodes.linksAddress(node), slots);
         candidateCount = 0;
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
             addNeighbor(NodeFiles.neighborOf(slots[slot]));

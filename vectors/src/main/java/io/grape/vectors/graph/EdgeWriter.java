@@ -1,8 +1,6 @@
 package io.grape.vectors.graph;
 
-import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import java.lang.foreign.MemorySegment;
 
 /**
  * Updates neighbor lists while keeping every node reachable. An edge that failed the diversity check is marked evictable
@@ -42,18 +40,16 @@ final class EdgeWriter {
     /** Writes the neighbor list of a new node. */
     @HotPath
     void writeNew(int node, NeighborSelector edges) {
-        MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
-        long links = nodes.linksOffset(node);
         nodes.setDiverseSlots(node, (int) ((1L << edges.diverseCount()) - 1));
         for (int slot = 0; slot < edges.selectedCount(); slot++) {
-            write(memory, links, slot, edges);
+            write(node, slot, edges);
             nodes.addInEdge(edges.selected(slot));
         }
     }
 
     @HotPath
-    private static void write(MemorySegment memory, long links, int slot, NeighborSelector edges) {
-        NodeFiles.setEdgeRelease(memory, links, slot, edges.selected(slot), slot >= edges.diverseCount());
+    private void write(int node, int slot, NeighborSelector edges) {
+        nodes.setEdgeRelease(node, slot, edges.selected(slot), slot >= edges.diverseCount());
     }
 
     /**
@@ -101,7 +97,7 @@ final class EdgeWriter {
         }
         nodes.addInEdge(to);
         nodes.setDiverseSlots(from, nodes.diverseSlots(from) & ~(1 << freeSlot));
-        NodeFiles.setNeighborRelease(AddressSpace.ALL, nodes.linksAddress(from), freeSlot, to);
+        nodes.setNeighborRelease(from, freeSlot, to);
         return true;
     }
 
@@ -126,8 +122,7 @@ final class EdgeWriter {
     /** Requires that {@link #neighbors} holds the list, which is full. */
     @HotPath
     private boolean addWithPruning(int from, int to, boolean required) {
-        MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(from)];
-        long links = nodes.linksOffset(from);
+        long links = nodes.linksAddress(from);
         selector.reset(from);
         selector.add(to);
         for (int neighbor : neighbors) {
@@ -137,7 +132,7 @@ final class EdgeWriter {
         int diverseSlots = (int) (selector.diverseCandidates() >>> 1);
         for (int pruned = ~diverseSlots; pruned != 0; pruned &= pruned - 1) {
             int slot = Integer.numberOfTrailingZeros(pruned);
-            NodeFiles.setEdgeRelease(memory, links, slot, neighbors[slot], true);
+            nodes.setEdgeRelease(from, slot, neighbors[slot], true);
         }
         nodes.setDiverseSlots(from, diverseSlots);
         if (!selector.isSelected(to) && !required) {
@@ -150,7 +145,7 @@ final class EdgeWriter {
         for (int i = selector.selectedCount() - 1; freeSlot < 0 && i >= 0; i--) {
             int neighbor = selector.selected(i);
             if (neighbor != to && neighbor != nodes.anchorOf(from) && tryRelease(from, neighbor)) {
-                freeSlot = slotOf(memory, links, neighbor);
+                freeSlot = slotOf(links, neighbor);
             }
         }
         if (freeSlot < 0) {
@@ -159,15 +154,15 @@ final class EdgeWriter {
         }
         nodes.setDiverseSlots(
                 from, selector.isSelected(to) ? diverseSlots | 1 << freeSlot : diverseSlots & ~(1 << freeSlot));
-        NodeFiles.setNeighborRelease(memory, links, freeSlot, to);
+        nodes.setNeighborRelease(from, freeSlot, to);
         return true;
     }
 
     /** Returns the slot of a neighbor, or {@link #MAX_DEGREE} if there is none. */
     @HotPath
-    private int slotOf(MemorySegment memory, long links, int neighbor) {
+    private int slotOf(long links, int neighbor) {
         int slot = 0;
-        while (slot < MAX_DEGREE && nodes.neighbor(memory, links, slot) != neighbor) {
+        while (slot < MAX_DEGREE && nodes.neighbor(links, slot) != neighbor) {
             slot++;
         }
         return slot;
@@ -202,12 +197,11 @@ final class EdgeWriter {
     private boolean moveToFirstSlot(int node, int neighbor) {
         locks.lock(node);
         try {
-            MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
-            long links = nodes.linksOffset(node);
-            int slot = slotOf(memory, links, neighbor);
+            long links = nodes.linksAddress(node);
+            int slot = slotOf(links, neighbor);
             if (slot > 0 && slot < MAX_DEGREE) {
-                NodeFiles.setNeighborRelease(memory, links, slot, nodes.anchorOf(node));
-                NodeFiles.setNeighborRelease(memory, links, 0, neighbor);
+                nodes.setNeighborRelease(node, slot, nodes.anchorOf(node));
+                nodes.setNeighborRelease(node, 0, neighbor);
                 nodes.setDiverseSlots(node, nodes.diverseSlots(node) & ~(1 | 1 << slot));
             }
             return slot < MAX_DEGREE;
@@ -245,14 +239,13 @@ final class EdgeWriter {
     void replace(int node, NeighborSelector edges, long sequence) {
         locks.lock(node);
         try {
-            MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
-            long links = nodes.linksOffset(node);
+            long links = nodes.linksAddress(node);
             nodes.setDiverseSlots(node, 0);
             for (int i = 0; i < edges.selectedCount(); i++) {
                 nodes.addInEdge(edges.selected(i));
             }
             for (int slot = 0; slot < MAX_DEGREE; slot++) {
-                int neighbor = nodes.neighbor(memory, links, slot);
+                int neighbor = nodes.neighbor(links, slot);
                 if (neighbor < 0) {
                     continue;
                 }
@@ -264,9 +257,9 @@ final class EdgeWriter {
             }
             for (int slot = 0; slot < MAX_DEGREE; slot++) {
                 if (slot < edges.selectedCount()) {
-                    write(memory, links, slot, edges);
+                    write(node, slot, edges);
                 } else {
-                    NodeFiles.setNeighborRelease(memory, links, slot, -1);
+                    nodes.setNeighborRelease(node, slot, -1);
                 }
             }
         } finally {
@@ -280,11 +273,9 @@ final class EdgeWriter {
         locks.lock(old);
         try {
             int evictableSlots = nodes.readList(old, neighbors);
-            long links = nodes.linksAddress(node);
             for (int slot = 0; slot < MAX_DEGREE; slot++) {
                 if (neighbors[slot] >= 0) {
-                    NodeFiles.setEdgeRelease(
-                            AddressSpace.ALL, links, slot, neighbors[slot], (evictableSlots & 1 << slot) != 0);
+                    nodes.setEdgeRelease(node, slot, neighbors[slot], (evictableSlots & 1 << slot) != 0);
                     // The old node loses the edge in that slot.
                     if (slot != SUCCESSOR_SLOT) {
                         nodes.addInEdge(neighbors[slot]);
@@ -293,7 +284,7 @@ final class EdgeWriter {
             }
             nodes.setDiverseSlots(node, nodes.diverseSlots(old));
             nodes.addInEdge(node);
-            NodeFiles.setNeighborRelease(AddressSpace.ALL, nodes.linksAddress(old), SUCCESSOR_SLOT, node);
+            nodes.setNeighborRelease(old, SUCCESSOR_SLOT, node);
         } finally {
             locks.unlock(old);
         }
@@ -302,7 +293,7 @@ final class EdgeWriter {
     /** Returns the node that {@link #succeed} linked a node to. Without one, returns another neighbor or -1. */
     @HotPath
     int possibleSuccessor(int node) {
-        return nodes.neighbor(AddressSpace.ALL, nodes.linksAddress(node), SUCCESSOR_SLOT);
+        return nodes.neighbor(nodes.linksAddress(node), SUCCESSOR_SLOT);
     }
 
     /** Moves an edge, if it exists, to a node with the same vector. */
@@ -311,17 +302,16 @@ final class EdgeWriter {
         locks.lock(from);
         try {
             long links = nodes.linksAddress(from);
-            int slot = slotOf(AddressSpace.ALL, links, oldTarget);
+            int slot = slotOf(links, oldTarget);
             if (slot == MAX_DEGREE) {
                 return;
             }
-            int duplicate = slotOf(AddressSpace.ALL, links, newTarget);
-            NodeFiles.setEdgeRelease(
-                    AddressSpace.ALL, links, slot, newTarget, NodeFiles.isEvictable(AddressSpace.ALL, links, slot));
+            int duplicate = slotOf(links, newTarget);
+            nodes.setEdgeRelease(from, slot, newTarget, NodeFiles.isEvictable(links, slot));
             if (duplicate == MAX_DEGREE) {
                 nodes.addInEdge(newTarget);
             } else {
-                NodeFiles.setNeighborRelease(AddressSpace.ALL, links, Math.max(slot, duplicate), -1);
+                nodes.setNeighborRelease(from, Math.max(slot, duplicate), -1);
             }
             nodes.removeInEdge(oldTarget);
         } finally {
@@ -334,24 +324,23 @@ final class EdgeWriter {
     void redirect(int node, ListRepair repair) {
         locks.lock(node);
         try {
-            MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
-            long links = nodes.linksOffset(node);
+            long links = nodes.linksAddress(node);
             nodes.setDiverseSlots(node, nodes.diverseSlots(node) & ~repair.lostSlots());
             for (int remaining = repair.lostSlots(); remaining != 0; remaining &= remaining - 1) {
                 int slot = Integer.numberOfTrailingZeros(remaining);
                 int to = repair.after(slot);
-                if (nodes.neighbor(memory, links, slot) != repair.before(slot)) {
+                if (nodes.neighbor(links, slot) != repair.before(slot)) {
                     continue;
                 }
                 nodes.removeInEdge(repair.before(slot));
-                if (to >= 0 && slotOf(memory, links, to) == MAX_DEGREE) {
+                if (to >= 0 && slotOf(links, to) == MAX_DEGREE) {
                     nodes.addInEdge(to);
-                    NodeFiles.setEdgeRelease(memory, links, slot, to, repair.isEvictable(slot));
+                    nodes.setEdgeRelease(node, slot, to, repair.isEvictable(slot));
                 } else {
-                    NodeFiles.setNeighborRelease(memory, links, slot, -1);
+                    nodes.setNeighborRelease(node, slot, -1);
                 }
             }
-            fillFirstSlot(memory, links);
+            fillFirstSlot(node);
         } finally {
             locks.unlock(node);
         }
@@ -359,12 +348,13 @@ final class EdgeWriter {
 
     /** Moves an edge to an empty first slot, by which a search that samples rows recognizes the nodes. */
     @HotPath
-    private void fillFirstSlot(MemorySegment memory, long links) {
-        for (int slot = 1; slot < MAX_DEGREE && nodes.neighbor(memory, links, 0) < 0; slot++) {
-            int neighbor = nodes.neighbor(memory, links, slot);
+    private void fillFirstSlot(int node) {
+        long links = nodes.linksAddress(node);
+        for (int slot = 1; slot < MAX_DEGREE && nodes.neighbor(links, 0) < 0; slot++) {
+            int neighbor = nodes.neighbor(links, slot);
             if (neighbor >= 0) {
-                NodeFiles.setEdgeRelease(memory, links, 0, neighbor, NodeFiles.isEvictable(memory, links, slot));
-                NodeFiles.setNeighborRelease(memory, links, slot, -1);
+                nodes.setEdgeRelease(node, 0, neighbor, NodeFiles.isEvictable(links, slot));
+                nodes.setNeighborRelease(node, slot, -1);
             }
         }
     }
@@ -374,10 +364,9 @@ final class EdgeWriter {
     int clear(int node, int slot) {
         locks.lock(node);
         try {
-            MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
-            int neighbor = nodes.neighbor(memory, nodes.linksOffset(node), slot);
+            int neighbor = nodes.neighbor(nodes.linksAddress(node), slot);
             if (neighbor >= 0) {
-                NodeFiles.setNeighborRelease(memory, nodes.linksOffset(node), slot, -1);
+                nodes.setNeighborRelease(node, slot, -1);
                 nodes.removeInEdge(neighbor);
             }
             return neighbor;

@@ -1,9 +1,7 @@
 package io.grape.vectors.graph;
 
-import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import io.grape.vectors.search.WorkMeter;
-import java.lang.foreign.MemorySegment;
 
 /**
  * Inserts nodes into the graph, concurrently with searches and other inserters.
@@ -185,7 +183,7 @@ public final class GraphInserter implements AutoCloseable {
         repair(node, removedSequence);
         long links = nodes.linksAddress(node);
         for (int slot = KEPT_EDGES; slot < MAX_DEGREE; slot++) {
-            int neighbor = nodes.neighbor(AddressSpace.ALL, links, slot);
+            int neighbor = nodes.neighbor(links, slot);
             if (neighbor >= 0) {
                 writer.move(neighbor, old, node);
             }
@@ -202,7 +200,7 @@ public final class GraphInserter implements AutoCloseable {
     private void followSuccessors(int node, long sequence) {
         long links = nodes.linksAddress(node);
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = nodes.neighbor(AddressSpace.ALL, links, slot);
+            int neighbor = nodes.neighbor(links, slot);
             while (neighbor >= 0 && !rows.isLiveAt(neighbor, sequence)) {
                 int successor = writer.possibleSuccessor(neighbor);
                 if (successor <= neighbor || successor == node || rows.predecessor(successor) != neighbor) {
@@ -222,7 +220,7 @@ public final class GraphInserter implements AutoCloseable {
         // Nothing has come between them if the newer rows are all elsewhere.
         long links = nodes.linksAddress(node);
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = nodes.neighbor(AddressSpace.ALL, links, slot);
+            int neighbor = nodes.neighbor(links, slot);
             if (neighbor >= 0 && hasNewerNeighbors(neighbor, newest)) {
                 graph.counters().increment(GraphCounter.REFRESHES);
                 setQuery(node);
@@ -246,7 +244,7 @@ public final class GraphInserter implements AutoCloseable {
         long links = nodes.linksAddress(node);
         selector.reset(node);
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = nodes.neighbor(AddressSpace.ALL, links, slot);
+            int neighbor = nodes.neighbor(links, slot);
             if (neighbor >= 0 && !selector.contains(neighbor)) {
                 selector.add(neighbor);
             }
@@ -421,11 +419,10 @@ public final class GraphInserter implements AutoCloseable {
     /** Adds an edge from a neighbor that has room for it. Searches for other nodes only if this one has no such edge. */
     @HotPath
     void addIncomingEdge(int node, long sequence) {
-        MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
-        long links = nodes.linksOffset(node);
+        long links = nodes.linksAddress(node);
         int inDegree = nodes.inDegree(node);
         for (int slot = 0; slot < MAX_DEGREE && nodes.inDegree(node) <= inDegree; slot++) {
-            int neighbor = nodes.neighbor(memory, links, slot);
+            int neighbor = nodes.neighbor(links, slot);
             if (neighbor >= 0 && rows.isLiveAt(neighbor, sequence)) {
                 writer.addWithoutPruning(neighbor, node);
             }

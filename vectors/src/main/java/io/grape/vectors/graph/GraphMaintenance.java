@@ -1,6 +1,5 @@
 package io.grape.vectors.graph;
 
-import io.grape.platform.AddressSpace;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import org.slf4j.Logger;
@@ -132,8 +131,7 @@ public final class GraphMaintenance {
 
     /** Adds a node's edges to the in-degrees and returns whether it has any. Skipped and removed nodes have none. */
     private boolean countInEdges(int node) {
-        long links = nodes.linksAddress(node);
-        NodeFiles.readSlots(AddressSpace.ALL, links, slots);
+        NodeFiles.readSlots(nodes.linksAddress(node), slots);
         boolean connected = false;
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
             int neighbor = NodeFiles.neighborOf(slots[slot]);
@@ -142,7 +140,7 @@ public final class GraphMaintenance {
                 nodes.addInEdgePlain(neighbor);
             } else if (neighbor != -1) {
                 // A clean checkpoint has no out-of-range edges, so this one is corrupt.
-                NodeFiles.setNeighborRelease(AddressSpace.ALL, links, slot, -1);
+                nodes.setNeighborRelease(node, slot, -1);
             }
         }
         return connected;

@@ -2,7 +2,6 @@ package io.grape.vectors.graph;
 
 import static java.util.Objects.requireNonNull;
 
-import io.grape.platform.AddressSpace;
 import java.lang.foreign.Arena;
 import org.jspecify.annotations.Nullable;
 
@@ -175,12 +174,10 @@ public final class GraphRemap implements AutoCloseable {
 
     private void link(int sourceNode, int node) {
         repair.compute(sourceNode, node);
-        long links = nodes.linksAddress(node);
         int degree = 0;
         for (int slot = 0; slot < NodeLayout.MAX_DEGREE; slot++) {
             if (repair.after(slot) >= 0) {
-                NodeFiles.setEdgeRelease(
-                        AddressSpace.ALL, links, degree++, repair.after(slot), repair.isEvictable(slot));
+                nodes.setEdgeRelease(node, degree++, repair.after(slot), repair.isEvictable(slot));
                 nodes.addInEdgePlain(repair.after(slot));
             }
         }

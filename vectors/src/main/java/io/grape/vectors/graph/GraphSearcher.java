@@ -1,6 +1,5 @@
 package io.grape.vectors.graph;
 
-import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.search.WorkMeter;
@@ -205,7 +204,7 @@ public final class GraphSearcher implements AutoCloseable {
     /** Lists the neighbors of a node that are not excluded, and returns their number. */
     public int listNeighbors(int node, BitSet excluded, int[] neighbors) {
         NodeFiles nodes = graph.nodes();
-        NodeFiles.readSlots(AddressSpace.ALL, nodes.linksAddress(node), batch);
+        NodeFiles.readSlots(nodes.linksAddress(node), batch);
         int count = 0;
         for (int slot : batch) {
             int neighbor = NodeFiles.neighborOf(slot);

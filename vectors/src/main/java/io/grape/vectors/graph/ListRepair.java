@@ -1,6 +1,5 @@
 package io.grape.vectors.graph;
 
-import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import java.util.function.IntUnaryOperator;
 
@@ -56,10 +55,10 @@ final class ListRepair {
         lostSlots = 0;
         keptCount = 0;
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            before[slot] = source.neighbor(AddressSpace.ALL, links, slot);
+            before[slot] = source.neighbor(links, slot);
             after[slot] = before[slot] < 0 ? -1 : mapping.applyAsInt(before[slot]);
             members[slot] = 0;
-            evictableSlots |= NodeFiles.isEvictable(AddressSpace.ALL, links, slot) ? 1 << slot : 0;
+            evictableSlots |= NodeFiles.isEvictable(links, slot) ? 1 << slot : 0;
             lostSlots |= before[slot] >= 0 && after[slot] < 0 ? 1 << slot : 0;
             keptCount += after[slot] >= 0 ? 1 : 0;
         }
@@ -78,7 +77,7 @@ final class ListRepair {
         long links = source.linksAddress(lost);
         int count = 0;
         for (int slot = 0; slot < MAX_DEGREE && count < limit; slot++) {
-            int neighbor = source.neighbor(AddressSpace.ALL, links, slot);
+            int neighbor = source.neighbor(links, slot);
             int candidate = neighbor < 0 ? -1 : mapping.applyAsInt(neighbor);
             if (candidate >= 0 && candidate != node && !contains(candidate)) {
                 candidates[count++] = candidate;

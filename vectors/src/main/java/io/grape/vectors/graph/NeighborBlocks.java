@@ -109,7 +109,7 @@ final class NeighborBlocks implements AutoCloseable {
         for (int slot = 0; slot < MAX_DEGREE; slot += FastScan.BLOCK_ROWS) {
             ruledOut |= scorer.ruleOut(blockAddress(copy, slot)) << slot;
         }
-        NodeFiles.readSlots(ALL, copy, scratch);
+        NodeFiles.readSlots(copy, scratch);
         if (!Arrays.equals(list, scratch)) {
             for (int slot = 0; slot < MAX_DEGREE; slot++) {
                 ruledOut &= NodeFiles.neighborOf(list[slot]) == NodeFiles.neighborOf(scratch[slot]) ? -1 : ~(1 << slot);
@@ -122,7 +122,7 @@ final class NeighborBlocks implements AutoCloseable {
     @HotPath
     void readList(int node, int[] list) {
         if (node >= 0) {
-            NodeFiles.readSlots(ALL, nodes.linksAddress(node), list);
+            NodeFiles.readSlots(nodes.linksAddress(node), list);
             return;
         }
         int first = ~node * MAX_DEGREE;

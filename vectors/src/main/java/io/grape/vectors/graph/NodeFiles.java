@@ -160,8 +160,8 @@ final class NodeFiles implements AutoCloseable {
 
     /** Returns the neighbor in a slot, or -1 if there is none. Lists have no checksum, so an invalid id counts as none. */
     @HotPath
-    int neighbor(MemorySegment memory, long links, int slot) {
-        int neighbor = uncheckedNeighbor(memory, links, slot);
+    int neighbor(long links, int slot) {
+        int neighbor = uncheckedNeighbor(links, slot);
         return neighbor < nodeLimit ? neighbor : -1;
     }
 
@@ -170,7 +170,7 @@ final class NodeFiles implements AutoCloseable {
     boolean hasNeighbors(int node) {
         long links = linksAddress(node);
         for (int slot = 0; slot < NodeLayout.MAX_DEGREE; slot++) {
-            if (neighbor(AddressSpace.ALL, links, slot) >= 0) {
+            if (neighbor(links, slot) >= 0) {
                 return true;
             }
         }
@@ -179,14 +179,14 @@ final class NodeFiles implements AutoCloseable {
 
     /** Returns the id in a slot, which may be corrupt, or -1 if the slot is empty. */
     @HotPath
-    private static int uncheckedNeighbor(MemorySegment memory, long links, int slot) {
-        return ((int) SLOT.getAcquire(memory, links + ((long) slot << 2)) & ~EVICTABLE) - 1;
+    private static int uncheckedNeighbor(long links, int slot) {
+        return ((int) SLOT.getAcquire(AddressSpace.ALL, links + ((long) slot << 2)) & ~EVICTABLE) - 1;
     }
 
     /** Returns whether a slot holds an edge that any new edge may replace. */
     @HotPath
-    static boolean isEvictable(MemorySegment memory, long links, int slot) {
-        return (int) SLOT.getOpaque(memory, links + ((long) slot << 2)) < 0;
+    static boolean isEvictable(long links, int slot) {
+        return (int) SLOT.getOpaque(AddressSpace.ALL, links + ((long) slot << 2)) < 0;
     }
 
     /**
@@ -194,8 +194,8 @@ final class NodeFiles implements AutoCloseable {
      * empty slot. Slots are aligned and cannot tear, but a concurrent update may yield a mix of old and new slots.
      */
     @HotPath
-    static void readNeighbors(MemorySegment memory, long links, int[] dest) {
-        readSlots(memory, links, dest);
+    static void readNeighbors(long links, int[] dest) {
+        readSlots(links, dest);
         for (int slot = 0; slot < NodeLayout.MAX_DEGREE; slot++) {
             dest[slot] &= ~EVICTABLE;
         }
@@ -203,8 +203,8 @@ final class NodeFiles implements AutoCloseable {
 
     /** Like {@link #readNeighbors}, but saves a pass by leaving each value to be decoded with {@link #neighborOf}. */
     @HotPath
-    static void readSlots(MemorySegment memory, long links, int[] dest) {
-        MemorySegment.copy(memory, INT, links, dest, 0, NodeLayout.MAX_DEGREE);
+    static void readSlots(long links, int[] dest) {
+        MemorySegment.copy(AddressSpace.ALL, INT, links, dest, 0, NodeLayout.MAX_DEGREE);
     }
 
     /** Returns the id in the value of a slot, which may be corrupt, or -1 if the slot is empty. */
@@ -218,14 +218,15 @@ final class NodeFiles implements AutoCloseable {
      * of the slot. Requires the node's lock.
      */
     @HotPath
-    static void setNeighborRelease(MemorySegment memory, long links, int slot, int neighbor) {
-        SLOT.setRelease(memory, links + ((long) slot << 2), neighbor + 1);
+    void setNeighborRelease(int node, int slot, int neighbor) {
+        setEdgeRelease(node, slot, neighbor, false);
     }
 
     /** Like {@link #setNeighborRelease}, for an edge that may be evictable. */
     @HotPath
-    static void setEdgeRelease(MemorySegment memory, long links, int slot, int neighbor, boolean evictable) {
-        SLOT.setRelease(memory, links + ((long) slot << 2), neighbor + 1 | (evictable ? EVICTABLE : 0));
+    void setEdgeRelease(int node, int slot, int neighbor, boolean evictable) {
+        SLOT.setRelease(
+                AddressSpace.ALL, linksAddress(node) + ((long) slot << 2), neighbor + 1 | (evictable ? EVICTABLE : 0));
     }
 
     /**
@@ -245,7 +246,7 @@ final class NodeFiles implements AutoCloseable {
     /** Reads every slot of a list as {@link #neighbor} would, but faster. Returns a bit set of the evictable slots. */
     @HotPath
     int readList(int node, int[] neighbors) {
-        readSlots(AddressSpace.ALL, linksAddress(node), neighbors);
+        readSlots(linksAddress(node), neighbors);
         int limit = nodeLimit;
         int evictableSlots = 0;
         for (int slot = 0; slot < NodeLayout.MAX_DEGREE; slot++) {
@@ -259,7 +260,7 @@ final class NodeFiles implements AutoCloseable {
     /** Returns the neighbor in a node's first slot, whose edge back to the node is never evicted, or -1. */
     @HotPath
     int anchorOf(int node) {
-        return neighbor(AddressSpace.ALL, linksAddress(node), 0);
+        return neighbor(linksAddress(node), 0);
     }
 
     /** Returns the number of a node's neighbors whose ids are in a range, which includes both bounds. */
@@ -268,7 +269,7 @@ final class NodeFiles implements AutoCloseable {
         long links = linksAddress(node);
         int count = 0;
         for (int slot = 0; slot < NodeLayout.MAX_DEGREE; slot++) {
-            int neighbor = neighbor(AddressSpace.ALL, links, slot);
+            int neighbor = neighbor(links, slot);
             count += neighbor >= minId && neighbor <= maxId ? 1 : 0;
         }
         return count;

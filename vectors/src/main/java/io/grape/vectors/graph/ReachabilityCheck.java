@@ -105,16 +105,15 @@ final class ReachabilityCheck {
     }
 
     private void checkNeighbors(int node) {
-        long links = nodes.linksAddress(bases, node);
         int retained = 0;
         int dropped = 0;
-        readNeighbors(links);
+        readNeighbors(node);
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
             int neighbor = slots[slot] - 1;
             if (neighbor >= 0 && neighbor < end) {
                 retained++;
             } else if (neighbor != -1) {
-                AddressSpace.ALL.set(NodeFiles.INT, links + ((long) slot << 2), 0);
+                nodes.setNeighborRelease(node, slot, -1);
                 dropped++;
             }
         }
@@ -144,7 +143,7 @@ final class ReachabilityCheck {
     }
 
     private boolean isEmpty(int node) {
-        readNeighbors(nodes.linksAddress(bases, node));
+        readNeighbors(node);
         for (int slot : slots) {
             if (slot != 0) {
                 return false;
@@ -153,8 +152,8 @@ final class ReachabilityCheck {
         return true;
     }
 
-    private void readNeighbors(long links) {
-        NodeFiles.readNeighbors(AddressSpace.ALL, links, slots);
+    private void readNeighbors(int node) {
+        NodeFiles.readNeighbors(nodes.linksAddress(bases, node), slots);
     }
 
     /** Queues a node that is new and below {@link #swept}. Either alone is unpredictable, so they share a branch. */
@@ -168,7 +167,7 @@ final class ReachabilityCheck {
     }
 
     private void expand(int node) {
-        readNeighbors(nodes.linksAddress(bases, node));
+        readNeighbors(node);
         for (int slot : slots) {
             if (slot != 0) {
                 visit(slot - 1);

@@ -123,7 +123,7 @@ class EdgeWriterTest {
 
     private List<Integer> neighborsOfFirstNode() {
         int[] slots = new int[MAX_DEGREE];
-        NodeFiles.readNeighbors(nodes.mappingsAcquire()[0], nodes.linksOffset(0), slots);
+        NodeFiles.readNeighbors(nodes.linksAddress(0), slots);
         return IntStream.of(slots)
                 .filter(slot -> slot > 0)
                 .map(slot -> slot - 1)
