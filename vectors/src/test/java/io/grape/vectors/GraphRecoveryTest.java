@@ -141,6 +141,36 @@ class GraphRecoveryTest {
         }
     }
 
+    /** The lists of the last nodes are buffered, so a crash leaves them older than the others. */
+    @Test
+    @Tag("slow")
+    void largeGraphKeepsItsLastNodesThroughACheckpointAndACrash() {
+        int points = (1 << 18) + POINTS;
+        GraphConfig config = new GraphConfig(DIMENSION, 1 << 16, 32, 64, 1);
+        for (int run = 0; run < 3; run++) {
+            try (PointStore store = open();
+                    GraphIndexer indexer = store.newIndexer(0, config)) {
+                if (run == 0) {
+                    fill(store, 0, points);
+                    GraphSearchTest.drain(indexer);
+                    TestStores.checkpoint(store, 1);
+                    continue;
+                }
+                assertThat(indexer.isDirty()).isEqualTo(run == 2);
+                assertThat(indexer.indexedRows()).isEqualTo(points);
+                assertThat(indexer.backlog()).as("nodes to reinsert").isLessThan(POINTS / 2);
+                try (TestSearcher searcher = new TestSearcher(store)) {
+                    for (int id = points - POINTS; id < points; id++) {
+                        searcher.search(buffer(vector(id)), 0, 1, 256);
+                        assertThat(searcher.idLow(0)).isEqualTo(id);
+                    }
+                }
+                fill(store, points, points + 10 * POINTS);
+                GraphSearchTest.drain(indexer);
+            }
+        }
+    }
+
     @Test
     void cleanCheckpointNeedsNoRecovery() {
         Path dirtyMarker = directory.resolve("graph.changed");

@@ -89,12 +89,7 @@ final class Batches implements AutoCloseable {
 
     /** Takes at most a quarter of what is left of the budget, which points and codes need more. */
     private boolean reserve(long bytes) {
-        if (!budget.fits(4 * bytes + rows.nextFileBytes())) {
-            return false;
-        }
-        long granted = memory.reserveUpTo(bytes);
-        if (granted < bytes) {
-            memory.release(granted);
+        if (!budget.fits(4 * bytes + rows.nextFileBytes()) || !memory.tryReserve(bytes)) {
             return false;
         }
         budget.reserveUnchecked(bytes);

@@ -18,6 +18,9 @@ final class GraphMemory {
     /** For the {@link Batch} of each graph that has one. */
     static final GraphMemory BATCHES = new GraphMemory(TOTAL_BYTES / 16);
 
+    /** For each {@link ListBuffer}. It takes the place of cached pages, but the kernel cannot evict it. */
+    static final GraphMemory LISTS = new GraphMemory(TOTAL_BYTES / 4);
+
     private long freeBytes;
 
     GraphMemory(long bytes) {
@@ -29,6 +32,11 @@ final class GraphMemory {
         long reserved = Math.min(bytes, freeBytes);
         freeBytes -= reserved;
         return reserved;
+    }
+
+    /** Reserves all of the bytes or none, and returns which. */
+    synchronized boolean tryReserve(long bytes) {
+        return bytes <= freeBytes && reserveUpTo(bytes) == bytes;
     }
 
     synchronized void release(long bytes) {

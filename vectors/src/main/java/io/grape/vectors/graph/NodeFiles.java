@@ -19,10 +19,12 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the quantized codes and neighbor lists of all nodes in memory-mapped files, and tracks each
- * node's in-degree.
+ * node's in-degree. The lists of a large graph's later files are held in a {@link ListBuffer} each, as far as memory allows.
  *
  * <p>Inserters modify a list under its lock in {@link NodeLocks}. Readers hold a pin and take no lock. In-degrees are
  * used only by inserters; they are kept in native memory and rebuilt on reopening.
@@ -35,6 +37,9 @@ final class NodeFiles implements AutoCloseable {
     /** Slot flag for an edge that any new edge may replace. */
     private static final int EVICTABLE = Integer.MIN_VALUE;
 
+    /** The lists of this many nodes are too few for their writeback to matter, so they stay in evictable pages. */
+    static final int UNBUFFERED_NODES = 1 << 18;
+
     private static final int PREALLOCATION_NODES = 1024;
     private static final int COPY_BYTES = 1 << 16;
 
@@ -42,6 +47,7 @@ final class NodeFiles implements AutoCloseable {
     private final NodeLayout layout;
     private final long seed;
     private final DiskBudget budget;
+    private final GraphMemory listMemory;
     private final int shift;
     private final int mask;
     private final int codeStride;
@@ -50,6 +56,7 @@ final class NodeFiles implements AutoCloseable {
     private final NativeArray diverseSlots = new NativeArray(arena, Integer.BYTES);
     private volatile MappedFile[] files = {};
     private volatile MemorySegment[] mappings = {};
+    private volatile @Nullable ListBuffer[] buffers = {};
     private volatile long[] baseAddresses = {};
 
     private Runnable releasePreloaded = () -> {};
@@ -59,11 +66,12 @@ final class NodeFiles implements AutoCloseable {
     /** Offset in the last file up to which space for codes is allocated. */
     private long codeLimitOffset;
 
-    NodeFiles(Path directory, NodeLayout layout, long seed, DiskBudget budget) {
+    NodeFiles(Path directory, NodeLayout layout, long seed, DiskBudget budget, GraphMemory listMemory) {
         this.directory = directory;
         this.layout = layout;
         this.seed = seed;
         this.budget = budget;
+        this.listMemory = listMemory;
         this.shift = Integer.numberOfTrailingZeros(layout.fileNodes(0));
         this.mask = layout.fileNodes(0) - 1;
         this.codeStride = layout.codeStride();
@@ -225,8 +233,12 @@ final class NodeFiles implements AutoCloseable {
     /** Like {@link #setNeighborRelease}, for an edge that may be evictable. */
     @HotPath
     void setEdgeRelease(int node, int slot, int neighbor, boolean evictable) {
-        SLOT.setRelease(
-                AddressSpace.ALL, linksAddress(node) + ((long) slot << 2), neighbor + 1 | (evictable ? EVICTABLE : 0));
+        long address = linksAddress(node) + ((long) slot << 2);
+        SLOT.setRelease(AddressSpace.ALL, address, neighbor + 1 | (evictable ? EVICTABLE : 0));
+        ListBuffer buffer = node < UNBUFFERED_NODES ? null : buffers[fileIndex(node)];
+        if (buffer != null) {
+            buffer.markChanged(address);
+        }
     }
 
     /**
@@ -326,7 +338,11 @@ final class NodeFiles implements AutoCloseable {
         if (node >= allocatedNodes) {
             int end = preallocationEnd(node);
             long links = linksOffset(node);
-            files[fileIndex(node)].zeroFillInPages(links, links + (long) (end - node) * NodeLayout.NEIGHBOR_LIST_BYTES);
+            long bytes = (long) (end - node) * NodeLayout.NEIGHBOR_LIST_BYTES;
+            files[fileIndex(node)].zeroFillInPages(links, links + bytes);
+            if (buffers[fileIndex(node)] != null) {
+                AddressSpace.ALL.asSlice(linksAddress(node), bytes).fill((byte) 0);
+            }
             markAllocated(end);
         }
         COUNT.set(AddressSpace.ALL, inDegrees.address(node), 0);
@@ -420,6 +436,12 @@ final class NodeFiles implements AutoCloseable {
             budget.reserveUnchecked(file.bytes());
             add(file);
         }
+        for (int node = 0; node < count; node = endOfFile(node, count)) {
+            ListBuffer buffer = buffers[fileIndex(node)];
+            if (buffer != null) {
+                buffer.load(endOfFile(node, count) - node);
+            }
+        }
         markAllocated(count);
         nodeLimit = count;
         allocatedCodes = count;
@@ -432,7 +454,7 @@ final class NodeFiles implements AutoCloseable {
      * @throws VectorsException with {@code CORRUPT_FILE}, naming the file and offset, if a read fails
      */
     void requireReadable(int from, int to) {
-        forEachRange(from, to, MappedFile::requireReadable);
+        forEachRange(from, to, (file, start, end, _) -> file.requireReadable(start, end));
     }
 
     /**
@@ -448,13 +470,14 @@ final class NodeFiles implements AutoCloseable {
         forEachRange(
                 loaded,
                 count,
-                (file, from, to) -> NativeMemory.advise(file.address() + from, to - from, NativeMemory.Advice.RANDOM));
-        forEachRange(0, loaded, (file, from, to) -> {
+                (file, from, to, _) ->
+                        NativeMemory.advise(file.address() + from, to - from, NativeMemory.Advice.RANDOM));
+        forEachRange(0, loaded, (file, from, to, address) -> {
             if (from == NodeLayout.HEADER_BYTES && loaded == count) {
                 // Only codes get huge pages, because a change to a neighbor list would write back the whole page.
                 NativeMemory.advise(file.address(), to & -MappedFile.HUGE_PAGE_BYTES, NativeMemory.Advice.HUGE_PAGES);
             }
-            if (!NativeMemory.advise(file.address() + from, to - from, NativeMemory.Advice.POPULATE)) {
+            if (!NativeMemory.advise(address, to - from, NativeMemory.Advice.POPULATE)) {
                 file.requireReadable(from, to);
             }
         });
@@ -463,7 +486,7 @@ final class NodeFiles implements AutoCloseable {
 
     /** Copies the first {@code count} nodes to files of the same names in another directory, while lists may change. */
     void copyTo(Path target, int count) {
-        forEachRange(0, count, (file, from, to) -> {
+        forEachRange(0, count, (file, from, to, address) -> {
             Path path = target.resolve(file.path().getFileName());
             budget.requireSpareSpace(path, to - from);
             try (RandomAccessFile copy = new RandomAccessFile(path.toFile(), "rw")) {
@@ -475,7 +498,7 @@ final class NodeFiles implements AutoCloseable {
                 ByteBuffer bytes = ByteBuffer.allocate(COPY_BYTES).order(INT.order());
                 for (long offset = start; offset < to; offset += COPY_BYTES) {
                     int length = (int) Math.min(COPY_BYTES, to - offset);
-                    MemorySegment.copy(file.memory(), INT, offset, ints, 0, length / Integer.BYTES);
+                    MemorySegment.copy(AddressSpace.ALL, INT, address + offset - from, ints, 0, length / Integer.BYTES);
                     bytes.asIntBuffer().put(ints);
                     copy.write(bytes.array(), 0, length);
                 }
@@ -486,7 +509,8 @@ final class NodeFiles implements AutoCloseable {
     }
 
     private interface RangeAction {
-        void accept(MappedFile file, long fromOffset, long toOffset);
+        /** @param address where the range's current contents are, which is in the mapping or in a buffer */
+        void accept(MappedFile file, long fromOffset, long toOffset, long address);
     }
 
     /** Visits the codes and then the neighbor lists of the nodes in {@code [from, to)}, file by file. */
@@ -494,13 +518,20 @@ final class NodeFiles implements AutoCloseable {
         for (int node = from; node < to; node = endOfFile(node, to)) {
             long count = (long) endOfFile(node, to) - node;
             MappedFile file = files[fileIndex(node)];
-            action.accept(file, codeOffset(node), codeOffset(node) + count * codeStride);
-            action.accept(file, linksOffset(node), linksOffset(node) + count * NodeLayout.NEIGHBOR_LIST_BYTES);
+            action.accept(
+                    file, codeOffset(node), codeOffset(node) + count * codeStride, codeAddress(baseAddresses, node));
+            long linksEnd = linksOffset(node) + count * NodeLayout.NEIGHBOR_LIST_BYTES;
+            action.accept(file, linksOffset(node), linksEnd, linksAddress(node));
         }
     }
 
     private void add(MappedFile file) {
         file.releaseDescriptor();
+        long linksOffset = linksOffset(capacity());
+        ListBuffer buffer = capacity() < UNBUFFERED_NODES ? null : ListBuffer.create(file, linksOffset, listMemory);
+        long firstList = buffer == null ? file.address() + linksOffset : buffer.address();
+        @Nullable ListBuffer[] newBuffers = Arrays.copyOf(buffers, buffers.length + 1);
+        newBuffers[buffers.length] = buffer;
         MemorySegment[] newMappings = Arrays.copyOf(mappings, mappings.length + 1);
         newMappings[mappings.length] = file.memory();
         long[] newAddresses =
@@ -508,11 +539,12 @@ final class NodeFiles implements AutoCloseable {
         for (int i = baseAddresses.length; i < newAddresses.length; i += 2) {
             int node = (i / 2) << shift;
             newAddresses[i] = file.address() + codeOffset(node);
-            newAddresses[i + 1] = file.address() + linksOffset(node);
+            newAddresses[i + 1] = firstList + linksOffset(node) - linksOffset;
         }
         MappedFile[] grown = Arrays.copyOf(files, files.length + 1);
         grown[files.length] = file;
         mappings = newMappings;
+        buffers = newBuffers;
         baseAddresses = newAddresses;
         files = grown;
     }
@@ -543,7 +575,13 @@ final class NodeFiles implements AutoCloseable {
 
     /** Syncs all files, flushing the ranges used by the first {@code count} nodes in chunks. */
     void sync(int count) {
-        forEachRange(0, count, MappedFile::syncInChunks);
+        for (int node = 0; node < count; node = endOfFile(node, count)) {
+            ListBuffer buffer = buffers[fileIndex(node)];
+            if (buffer != null) {
+                buffer.writeBack(endOfFile(node, count) - node);
+            }
+            forEachRange(node, endOfFile(node, count), (file, from, to, _) -> file.syncInChunks(from, to));
+        }
         for (MappedFile file : files) {
             file.sync();
         }
@@ -553,6 +591,7 @@ final class NodeFiles implements AutoCloseable {
     public void close() {
         arena.close();
         releasePreloaded.run();
+        Arrays.stream(buffers).filter(Objects::nonNull).forEach(ListBuffer::close);
         for (MappedFile file : files) {
             file.close();
         }

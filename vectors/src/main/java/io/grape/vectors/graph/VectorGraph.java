@@ -75,7 +75,7 @@ public final class VectorGraph implements AutoCloseable {
         this.config = config;
         this.rows = rows;
         NodeLayout layout = new NodeLayout(config.dimension(), config.nodesPerFile());
-        this.nodes = new NodeFiles(directory, layout, config.seed(), budget);
+        this.nodes = new NodeFiles(directory, layout, config.seed(), budget, GraphMemory.LISTS);
         this.dirtyMarker = new DirtyMarker(directory);
         this.consolidation = new Consolidation(this, nodes, rows);
         this.checksums = new CodeChecksums(nodes);

@@ -238,6 +238,26 @@ public final class MappedFile implements AutoCloseable {
         }
     }
 
+    /** Like {@link #write}, but also after {@link #releaseDescriptor}. */
+    public void writeSegment(long from, MemorySegment source) {
+        try (FileChannel reopened = reopenIfReleased()) {
+            for (ByteBuffer bytes = source.asByteBuffer(); bytes.hasRemaining(); ) {
+                Objects.requireNonNullElse(reopened, channel).write(bytes, from + bytes.position());
+            }
+        } catch (IOException e) {
+            throw writeFailure(from, from + source.byteSize(), e);
+        }
+    }
+
+    /** Fills the target from an offset without using the mapping. Fails like {@link #requireReadable}. */
+    public void read(long from, MemorySegment target) {
+        try (FileChannel reopened = reopenIfReleased()) {
+            DiskReads.readFully(Objects.requireNonNullElse(reopened, channel), path, from, target.asByteBuffer());
+        } catch (IOException e) {
+            throw DiskReads.openFailure(path, e);
+        }
+    }
+
     /**
      * Writes to an allocated range through the mapping. Unlike {@link #write}, this may incur page faults but does
      * not contend for the inode lock.

@@ -28,7 +28,12 @@ class EdgeWriterTest {
     @BeforeEach
     void insertFirstNode() {
         CollinearRows rows = new CollinearRows(arena, NODES);
-        nodes = new NodeFiles(directory, new NodeLayout(1, NODES), 1, new DiskBudget(1L << 30, path -> Long.MAX_VALUE));
+        nodes = new NodeFiles(
+                directory,
+                new NodeLayout(1, NODES),
+                1,
+                new DiskBudget(1L << 30, path -> Long.MAX_VALUE),
+                GraphMemory.LISTS);
         for (int node = 0; node < NODES; node++) {
             nodes.allocate(node, 0);
         }

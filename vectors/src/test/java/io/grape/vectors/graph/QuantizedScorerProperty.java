@@ -102,7 +102,8 @@ class QuantizedScorerProperty {
         Random random = new Random(seed);
         float[] query = gaussian(random, layout.paddedDimension());
         Path directory = Files.createTempDirectory("codes");
-        try (NodeFiles nodes = new NodeFiles(directory, layout, 1, new DiskBudget(1L << 30, path -> Long.MAX_VALUE));
+        try (NodeFiles nodes = new NodeFiles(
+                        directory, layout, 1, new DiskBudget(1L << 30, path -> Long.MAX_VALUE), GraphMemory.LISTS);
                 Arena arena = Arena.ofConfined()) {
             nodes.allocate(0, 0);
             MemorySegment memory = nodes.mappingsAcquire()[0];
@@ -158,7 +159,8 @@ class QuantizedScorerProperty {
     private static double[][] score(int dimension, float[][] vectors, float[] query) throws IOException {
         NodeLayout layout = new NodeLayout(dimension, 64);
         Path directory = Files.createTempDirectory("codes");
-        try (NodeFiles nodes = new NodeFiles(directory, layout, 1, new DiskBudget(1L << 30, path -> Long.MAX_VALUE));
+        try (NodeFiles nodes = new NodeFiles(
+                        directory, layout, 1, new DiskBudget(1L << 30, path -> Long.MAX_VALUE), GraphMemory.LISTS);
                 Arena arena = Arena.ofConfined()) {
             nodes.allocate(0, 0);
             MemorySegment memory = nodes.mappingsAcquire()[0];

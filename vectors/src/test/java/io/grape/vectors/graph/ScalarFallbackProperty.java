@@ -38,7 +38,8 @@ class ScalarFallbackProperty {
         Random random = new Random(seed);
         float[] query = gaussian(random, layout.paddedDimension());
         Path directory = Files.createTempDirectory("codes");
-        try (NodeFiles nodes = new NodeFiles(directory, layout, 1, new DiskBudget(1L << 30, path -> Long.MAX_VALUE));
+        try (NodeFiles nodes = new NodeFiles(
+                        directory, layout, 1, new DiskBudget(1L << 30, path -> Long.MAX_VALUE), GraphMemory.LISTS);
                 Arena arena = Arena.ofConfined()) {
             nodes.allocate(0, 0);
             MemorySegment memory = nodes.mappingsAcquire()[0];
