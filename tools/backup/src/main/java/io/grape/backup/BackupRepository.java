@@ -1,6 +1,7 @@
 package io.grape.backup;
 
 import io.grape.backup.BackupStatus.State;
+import io.grape.client.Retries;
 import io.grape.client.RowTransfer;
 import io.grape.client.bulk.EncodedRow;
 import io.grape.codecs.GrapeException;
@@ -92,7 +93,8 @@ public final class BackupRepository implements AutoCloseable {
      */
     public static BackupRepository open(String location, @Nullable URI s3Endpoint) {
         if (location.startsWith(S3_SCHEME)) {
-            return new BackupRepository(new S3Store(location.substring(S3_SCHEME.length()), s3Endpoint), location);
+            return new BackupRepository(
+                    new S3Store(location.substring(S3_SCHEME.length()), s3Endpoint, Retries.DEFAULT), location);
         }
         if (location.isEmpty() || location.matches("\\w+:/.*")) {
             throw new GrapeException(
@@ -251,7 +253,7 @@ public final class BackupRepository implements AutoCloseable {
         Listing listing = listing();
         List<String> complete = listing.complete();
         List<String> expired = expired(complete, keep, clusterUid);
-        Map<String, Long> chunks = chunkSizes();
+        Map<String, Long> chunks = store.list(CHUNKS);
         if (listing.incomplete().isEmpty()) {
             // Rejects a location that is mistyped, or whose manifests have not been copied yet.
             select(null);
@@ -350,8 +352,9 @@ public final class BackupRepository implements AutoCloseable {
         requireNotPruned(manifest.id());
     }
 
+    /** Returns the chunks that a new backup may use. */
     Map<String, Long> chunkSizes() {
-        return store.list(CHUNKS);
+        return store.listReadable(CHUNKS);
     }
 
     Manifest.Chunk write(String id, long number, List<EncodedRow> rows) {

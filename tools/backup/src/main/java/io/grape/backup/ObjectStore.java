@@ -17,6 +17,11 @@ interface ObjectStore extends AutoCloseable {
     /** Returns the size in bytes of each object in a folder, by key. Reflects all completed writes and deletions. */
     Map<String, Long> list(String folder);
 
+    /** Like {@link #list}, without the objects that are archived and cannot be read at once. */
+    default Map<String, Long> listReadable(String folder) {
+        return list(folder);
+    }
+
     /** Durably deletes an object, if it exists. */
     void delete(String key);
 
