@@ -125,6 +125,20 @@ class PostgresMigrateTest {
     }
 
     @Test
+    void copyOutlastsTheTransactionTimeoutOfItsRole() throws Exception {
+        sql("""
+                CREATE VIEW unhurried AS SELECT 1 AS id, '[1,0]'::vector(2) AS v FROM pg_sleep(0.6);
+                ALTER ROLE reader SET transaction_timeout = '500ms'
+                """);
+        try {
+            assertThat(migrate(ExitCode.OK, "--table=unhurried", "--metric=dot"))
+                    .contains("Verified");
+        } finally {
+            sql("ALTER ROLE reader RESET transaction_timeout; DROP VIEW unhurried");
+        }
+    }
+
+    @Test
     void copiesEveryVectorTypeWithTheMetricOfItsIndex() throws Exception {
         sql("""
                 CREATE SCHEMA shop;

@@ -27,6 +27,7 @@ record PostgresSession(String location, Connection connection) implements AutoCl
             SET LOCAL row_security = off;
             SET LOCAL statement_timeout = 0;
             SET LOCAL idle_in_transaction_session_timeout = 0;
+            SELECT set_config(name, '0', true) FROM pg_settings WHERE name = 'transaction_timeout';
             SET LOCAL extra_float_digits = 3;
             SET LOCAL TIME ZONE 'UTC'
             """;

@@ -31,7 +31,7 @@ final class QdrantRest {
     private static final long FIRST_DELAY_MS = 100;
     private static final long MAX_DELAY_MS = 10_000;
     private static final int MAX_QUOTED_BYTES = 500;
-    private static final Set<Integer> TEMPORARY = Set.of(408, 429, 502, 503, 504);
+    private static final Set<Integer> TEMPORARY = Set.of(408, 429, 500, 502, 503, 504);
     private static final Set<Integer> REJECTED = Set.of(400, 404, 405, 413, 422, 501);
     private static final Parsers PARSERS = Parsers.json();
 

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Behaviour of Qdrant that another Grape does not show. The responses are written from its specification. */
@@ -35,7 +34,7 @@ class QdrantSourceTest {
             "POST /points/scroll", "{'points': [{'id': 5, 'vector': null, 'shard_key': 1}], 'next_page_offset': null}",
             "POST /points", "[{'id': 5, 'vector': [2.0], 'payload': null}]");
 
-    private final AtomicBoolean isOverloaded = new AtomicBoolean(true);
+    private final Queue<Integer> temporaryFailures = new ConcurrentLinkedQueue<>(List.of(429, 500));
 
     private void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
@@ -43,8 +42,8 @@ class QdrantSourceTest {
                     + exchange.getRequestURI().getPath().replace("/collections/c", ""));
             if (!"key".equals(exchange.getRequestHeaders().getFirst("api-key"))) {
                 exchange.sendResponseHeaders(401, -1);
-            } else if (isOverloaded.getAndSet(false)) {
-                exchange.sendResponseHeaders(429, -1);
+            } else if (temporaryFailures.poll() instanceof Integer status) {
+                exchange.sendResponseHeaders(status, -1);
             } else if (result == null) {
                 exchange.sendResponseHeaders(404, -1);
             } else {
