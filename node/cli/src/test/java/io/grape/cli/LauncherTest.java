@@ -122,11 +122,12 @@ class LauncherTest {
     }
 
     private String serve(int processors, String options) throws Exception {
-        executable(jdk.resolve("bin/nproc"), "echo " + processors + "\n");
+        executable(jdk.resolve("bin/nproc"), "echo ${OMP_NUM_THREADS:-" + processors + "}\n");
         String path = "PATH=" + jdk.resolve("bin") + ":" + System.getenv("PATH");
         return execute(
                         List.of(
                                 "env",
+                                "OMP_NUM_THREADS=1",
                                 path,
                                 "GRAPE_JAVA_OPTS=" + options,
                                 root.resolve("grape").toString(),
