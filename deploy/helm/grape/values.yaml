@@ -76,8 +76,9 @@ ingress:
   host: ""
   className: ""
   tlsSecret: "" # default: the controller's certificate
-  # The controller must use HTTPS towards the pods. These annotations tell ingress-nginx; add those of yours.
+  # The controller must use HTTPS towards the pods. These annotations tell HAProxy's controller and ingress-nginx; add those of yours.
   annotations:
+    haproxy.org/server-ssl: "true"
     nginx.ingress.kubernetes.io/backend-protocol: HTTPS
     nginx.ingress.kubernetes.io/proxy-body-size: 32m
 
