@@ -78,7 +78,9 @@ final class YamlValues {
         } else if (type == double.class) {
             return expect(setting, yaml, Number.class, "a number").doubleValue();
         } else if (type == boolean.class) {
-            return expect(setting, yaml, Boolean.class, "true or false");
+            // The parser follows YAML's JSON schema, in which True and FALSE are texts.
+            Object value = yaml.toString().matches("(?i)true|false") ? Boolean.valueOf(yaml.toString()) : yaml;
+            return expect(setting, value, Boolean.class, "true or false");
         } else if (type == Path.class) {
             return resolve(baseDirectory, setting.key(), yaml.toString());
         } else if (type == List.class) {
@@ -142,19 +144,21 @@ final class YamlValues {
             if (!(item instanceof Map<?, ?> map)
                     || !(map.get("id") instanceof Integer id)
                     || !(map.get("endpoint") instanceof String endpoint)
-                    || map.size() != (map.get("joining") instanceof Boolean ? 3 : 2)) {
+                    || map.size() != (String.valueOf(map.get("joining")).matches("(?i)true|false") ? 3 : 2)) {
                 throw NodeConfig.invalid(
                         "cluster.members: each member must be {id: NUMBER, endpoint: \"host:port\"}, with "
                                 + "joining: true if it was added after bootstrap, but found " + item);
             }
-            members.add(new MemberConfig(id, endpoint, Boolean.TRUE.equals(map.get("joining"))));
+            members.add(new MemberConfig(id, endpoint, Boolean.parseBoolean(String.valueOf(map.get("joining")))));
         }
         return members;
     }
 
     static Path resolve(Path baseDirectory, String key, String path) {
         try {
-            return baseDirectory.resolve(path);
+            boolean isInHome = path.equals("~") || path.startsWith("~/");
+            String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+            return baseDirectory.resolve(isInHome ? home + path.substring(1) : path);
         } catch (InvalidPathException ex) {
             throw NodeConfig.invalid(key + ": '" + path + "' is not a valid path (" + ex.getReason()
                     + "); characters beyond ASCII need a UTF-8 locale, such as LANG=C.UTF-8");

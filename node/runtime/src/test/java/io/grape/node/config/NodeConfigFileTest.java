@@ -131,6 +131,17 @@ class NodeConfigFileTest {
     }
 
     @Test
+    void acceptsCapitalizedBooleansAndPathsInTheHomeDirectory() {
+        NodeConfig spelled = NodeConfigFile.parse("{http: {enabled: False}, data: {directory: ~/grape}}", directory);
+        String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+
+        assertThat(spelled.dataDirectory()).isEqualTo(Path.of(home, "grape"));
+        assertThat(ConfigPrinter.print(spelled))
+                .isEqualTo(ConfigPrinter.print(NodeConfigFile.parse(
+                        "{http: {enabled: false}, data: {directory: '" + home + "/grape'}}", directory)));
+    }
+
+    @Test
     void environmentOverridesFile() {
         Map<String, String> environment = Map.of(
                 "GRAPE_RAFT_HEARTBEAT_MS", "25",
