@@ -65,6 +65,27 @@ class TextTutorialTest {
         }
     }
 
+    @Test
+    void guideTurnsAFolderOfTextsIntoATable(@TempDir Path directory) throws Exception {
+        String guide = Files.readString(ROOT.resolve("docs/how-to/ingest.md"));
+        String code = guide.split("### Import text files", -1)[1].split("```(python)?", -1)[1];
+        Path notes = Files.createDirectory(directory.resolve("notes"));
+        Files.writeString(notes.resolve("a.md"), "Prune in winter,\n\"early\".\n\n\n\nTie the canes.\n");
+        Files.writeString(notes.resolve("b.txt"), "12,5");
+
+        Programs.run(Map.of(), "env", "-C", directory.toString(), PYTHON, "-c", code);
+
+        List<String> ingest = new ArrayList<>(GRAPE);
+        ingest.addAll(List.of(
+                "ingest",
+                directory + "/notes.csv",
+                "-e",
+                ProcessCluster.shared(1).address(1)));
+        ingest.addAll(List.of("-c", "paragraphs", "--create", "--text-column", "text", "--model", "bm25"));
+        assertThat(Programs.run(Map.of(), ingest.toArray(String[]::new)))
+                .contains("3 inserted, 0 replaced, 0 rejected");
+    }
+
     private static void run(MatchResult example, LocalCluster cluster) throws Exception {
         String code = example.group(2);
         String shown = Stream.of(example.group(3).replaceAll("\\s", "").split("\\.\\.\\.", -1))

@@ -8,6 +8,8 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.Import;
 import io.grape.ingest.ImportFiles;
 import io.grape.ingest.IngestResult;
+import io.grape.ingest.format.DateOrder;
+import io.grape.ingest.format.DecimalMark;
 import io.grape.ingest.format.InputFormat;
 import io.grape.ingest.format.ReadOptions;
 import io.grape.mapping.MappingOptions;
@@ -141,6 +143,18 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
         private @Nullable Boolean header;
 
         @Option(
+                names = "--decimal-mark",
+                paramLabel = "MARK",
+                description = "Whether a CSV or TSV file has a decimal 'point' or 'comma'. Default: inferred")
+        private @Nullable DecimalMark decimalMark;
+
+        @Option(
+                names = "--date-order",
+                paramLabel = "ORDER",
+                description = "Read 03/04/2026 as 'dmy' or 'mdy', or keep dates as 'text'. Default: inferred")
+        private @Nullable DateOrder dateOrder;
+
+        @Option(
                 names = "--payload-column",
                 paramLabel = "NAME",
                 description = "Column whose members become top-level payload fields. Default: 'payload'")
@@ -184,7 +198,9 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
                     dataset,
                     header,
                     firstId,
-                    shardKey);
+                    shardKey,
+                    decimalMark,
+                    dateOrder);
         }
     }
 

@@ -88,6 +88,32 @@ class IngestDryRunTest {
             csv | 0,1~0.5,1.5~0,1~2.5,3.5 | row repeats the header
             csv --header | 0,1~0,1 | id 0  vector [0.0,1.0]
             csv | paper_id,user_id,x0,x1~2101.00010,-1,1,2 | payload {'paper_id':'2101.00010','user_id':-1}
+            csv | id;price;x0;x1~1;1.349,99;0,25;-0,5 | id 1  vector [0.25,-0.5]  payload {'price':1349.99}
+            csv | 0,25;0,5~1,5;-2,5 | id 1  vector [1.5,-2.5]
+            csv | n,x0,x1~'1,349',0.5,1.5 | payload {'n':1349}
+            csv | n;x0;x1~1.349;0,5;1,5 | payload {'n':1349}
+            csv | n;v~1.349;[1, 2] | payload {'n':1.349}
+            csv --decimal-mark comma | n;v~1,349;[1, 2] | payload {'n':1.349}
+            csv --decimal-mark point | tags,x0,x1~'1,2',0.5,1.5 | payload {'tags':'1,2'}
+            csv | phone,x0,x1~555 123 456,0.5,1.5 | payload {'phone':'555 123 456'}
+            csv | embedding~'1,2' | vector [1.0,2.0]
+            csv | year,land,x0,x1~NA,NA,1,2~2021,DE,3,4 | payload {'year':null,'land':'NA'}
+            csv | price,x0,x1~1,1,2~2,1,2~free,3,4 | as text  price, because of
+            csv | price,x0,x1~$1.50,1,2 | as text  price, because of
+            csv | id,x0,x1~1,1,2~2,1,2~Total,2,4 | as text  id, because of
+            csv | share,x0,x1~#DIV/0!,1,2~0.5,3,4 | payload {'share':0.5}
+            csv | id, name, x0, x1~1, 'a, b', 0.5, 1.5~2, c , 1, 2 | id 1  vector [0.5,1.5]  payload {'name':'a, b'}
+            csv | t,x0,x1~ a ,1,2 | payload {'t':' a '}
+            csv | List, 2026;;~;;~id;x0;x1~7;0,5;1,5 | id 7  vector [0.5,1.5]
+            csv | sep=;~id;x0;x1~7;1;2 | id 7  vector [1.0,2.0]
+            csv | x0,x1,,~,,,~1,2,,~,,, | payload  none
+            csv | a,b,x0,x1~3.4.2026,23.11.2026 14:05,1,2 | payload {'a':'2026-04-03','b':'2026-11-23T14:05:00'}
+            csv | a,x0,x1~3/4/2026 2:05 PM,1,2~11/23/2026,1,2 | payload {'a':'2026-03-04T14:05:00'}
+            csv | a,b,c,x0,x1~'March 4, 2026',04-Mar-2026,2026/3/4,1,2 | payload {'a':'2026-03-04','b':'2026-03-04','c':'2026-03-04'}
+            csv --date-order mdy | a,x0,x1~3/4/26,1,2 | payload {'a':'2026-03-04'}
+            csv --date-order text | a,x0,x1~3/4/2026,1,2 | payload {'a':'3/4/2026'}
+            csv | version,x0,x1~1.2.3,1,2 | payload {'version':'1.2.3'}
+            jsonl | {'a':'23/11/2026','n':'12','emb':[1,2]} | payload {'a':'2026-11-23','n':'12'}
             txt | 1.0e+00 2.5e+00 | id 0  vector [1.0,2.5]
             """)
     void mapsLayout(String arguments, String content, String expected) throws IOException {
@@ -97,6 +123,16 @@ class IngestDryRunTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             csv | a,[0.5, 1.5, 2.5, 3.5] | enclose each list in double quotes
+            csv | n;v~1,349;[1, 2] | --decimal-mark comma
+            csv | tags,x0,x1~'1,2',0.5,1.5 | a decimal point and a decimal comma
+            csv | a,x0,x1~3/4/2026,1,2 | --date-order dmy or --date-order mdy
+            csv | a,b,x0,x1~13/4/2026,4/13/2026,1,2 | in different orders
+            csv | a,x0,x1~13/4/55,1,2 | has no century
+            jsonl | {'a':'3/4/2026','emb':[1,2]} | --date-order
+            jsonl | {'price':'12,5'}~{'price':'1.349,99'}~{'price':'7,5'}~{'price':'NA'} | no valid vector
+            jsonl --decimal-mark comma | {'emb':[1,2]} | --decimal-mark has no effect
+            txt | Prune in winter, before the sap rises.~Tie the canes. | #import-text-files
+            md | Pick early | #import-text-files
             csv | year,price~2001,2.5 | --vector-column year..price
             csv | 0,1~2,3 | --header or --no-header
             csv | 7,0.5,1.5~8,2.5,3.5 | --id-column column1

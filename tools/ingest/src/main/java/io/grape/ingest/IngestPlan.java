@@ -31,9 +31,7 @@ record IngestPlan(Inputs inputs, Map<UUID, Long> firstIds, int maxBatchPoints, U
      * @param collectionId current collection id, included to detect a collection that was dropped and recreated
      */
     String fingerprint(int collectionId, Map<String, String> modelByVector) {
-        // Without a text column, the digest stays that of release 0.4.0, whose imports can be resumed.
-        String options = inputs.options().toString().replace(", textColumn=null", "")
-                + (modelByVector.isEmpty() ? "" : modelByVector);
+        String options = inputs.options().toString() + modelByVector;
         ShardKey key = inputs.options().shardKey();
         if (key != null) {
             // The text form abbreviates a long key.

@@ -167,7 +167,8 @@ public final class Values {
                 + ("...".equals(value) ? "; NumPy abbreviated the array, so save it again with tolist()" : ""));
     }
 
-    static String quote(@Nullable Object value) {
+    /** Returns the start of a value for a message. */
+    public static String quote(@Nullable Object value) {
         String text = String.valueOf(value);
         return value == null ? text : "'" + (text.length() > 40 ? text.substring(0, 40) + "..." : text) + "'";
     }

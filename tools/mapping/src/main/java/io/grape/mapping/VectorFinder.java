@@ -24,8 +24,9 @@ record VectorFinder(List<Map<String, @Nullable Object>> sample) {
     private static final Pattern ENCODING_SUFFIX = Pattern.compile("(?i)_?(b64|base64|bytes|blob)$");
     private static final Pattern COMPONENT_PREFIX =
             Pattern.compile("(?i)(.{0,3}|column|(comp|dim|emb|feat|vec).*)[_. ]?");
-    /** Prices and telephone numbers, such as 1,200 and 555 0100. */
-    private static final Pattern GROUPED_DIGITS = Pattern.compile("[-+]?\\d+([, ]\\d+){1,4}(\\.\\d+)?");
+    /** Prices and telephone numbers, such as 1,200, 1.200,50 and 555 0100. */
+    private static final Pattern GROUPED_DIGITS =
+            Pattern.compile("[-+]?\\d+([, ]\\d+){1,4}(\\.\\d+)?|[-+]?\\d{1,3}(\\.\\d{3})+,\\d+");
 
     private static final int MAX_DEPTH = 4;
     private static final int MAX_INFERRED_VECTORS = 16;
@@ -166,7 +167,9 @@ record VectorFinder(List<Map<String, @Nullable Object>> sample) {
             evidence = Evidence.STRONG;
         } else if (dimension == 1
                 || usual.getValue() * 3 < values.size() * 2
-                || values.stream().allMatch(VectorFinder::isFormattedNumber)) {
+                || values.stream()
+                        .filter(value -> tryVector(value) != null)
+                        .allMatch(VectorFinder::isFormattedNumber)) {
             evidence = Evidence.NONE;
         } else {
             evidence = !hasFractions

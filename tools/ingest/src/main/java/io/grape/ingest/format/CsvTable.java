@@ -11,34 +11,24 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.SequenceInputStream;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.io.NumberInput;
 
-/**
- * Reads CSV and TSV with FastCSV. A column holds numbers, booleans or JSON if all its sampled cells do, and otherwise
- * text. An empty cell is null.
- */
+/** Reads CSV and TSV with FastCSV, and finds the header. A cell is a text, or null if it is empty; {@link ColumnTypes} converts it. */
 final class CsvTable implements Table {
     private static final int MAX_FIELD_LENGTH = 8 << 20;
-    /** Numbers with a plus sign or leading zeros are codes, such as telephone numbers, and remain text. */
-    private static final Pattern NUMBER = Pattern.compile("-?(?:0|[1-9]\\d*+)((?:\\.\\d++)?(?:[eE][-+]?\\d{1,3})?)");
+    private static final int MAX_TITLE_ROWS = 20;
 
     /** A line appended to the input. FastCSV accepts a quote that is never closed, which then absorbs this line. */
     private static final String END_MARKER = "end";
@@ -48,17 +38,54 @@ final class CsvTable implements Table {
     private final Iterator<CsvRecord> records;
     private final ArrayDeque<CsvRecord> sample = new ArrayDeque<>();
     private final List<String> names;
-    private final BitSet textColumns = new BitSet();
-    private final Matcher number = NUMBER.matcher("");
+    private final boolean hasHeader;
+
+    /** Columns beyond these have no name, and are left out where they are empty. */
+    private final int namedColumns;
+
+    /** Whether the file has spaces around its separators. */
+    private final boolean isPadded;
+
+    private int titleRows;
     private long line;
 
     CsvTable(OpenFile file, char usualSeparator, ReadOptions options) throws IOException {
         this.file = file;
-        char separator = separator(file, usualSeparator);
+        this.records = open(file, CsvDialect.detect(file, usualSeparator));
+        long bytes = 0;
+        CsvRecord record;
+        while (sample.size() <= SourceFile.SAMPLE_ROWS
+                && bytes < SourceFile.SAMPLE_BYTES
+                && (record = read()) != null) {
+            sample.add(record);
+            bytes += SourceFile.heapBytes(record.getFields());
+        }
+        if (!Boolean.FALSE.equals(options.header())) {
+            skipTitle();
+        }
+        List<String> first = sample.isEmpty() ? List.of() : sample.getFirst().getFields();
+        List<String> stripped = first.stream().map(String::strip).toList();
+        hasHeader = options.header() != null ? options.header() : isHeader(stripped);
+        inferredHeader = hasHeader && options.header() == null ? first : List.of();
+        isPadded = hasHeader
+                ? !stripped.equals(first)
+                : first.size() > 1 && first.stream().skip(1).allMatch(cell -> cell.startsWith(" "));
+        if (hasHeader) {
+            sample.poll();
+            sample.removeIf(row -> width(row.getFields()) == 0);
+        } else {
+            requireNoSplitList(first);
+        }
+        names = names(new ArrayList<>(stripped));
+        namedColumns = hasHeader ? width(stripped) + names.size() - first.size() : names.size();
+    }
+
+    private static Iterator<CsvRecord> open(OpenFile file, CsvDialect dialect) throws IOException {
         var end = new ByteArrayInputStream(("\n" + END_MARKER).getBytes(StandardCharsets.UTF_8));
-        records = CsvReader.builder()
-                .fieldSeparator(separator)
-                .quoteCharacter(separator == '\t' && hasLiteralQuotes(file) ? '\0' : '"')
+        return CsvReader.builder()
+                .fieldSeparator(dialect.separator())
+                .quoteCharacter(dialect.quote())
+                .trimWhitespacesAroundQuotes(hasPaddedQuotes(file, dialect))
                 .allowExtraFields(true)
                 .allowMissingFields(true)
                 .maxBufferSize(2 * MAX_FIELD_LENGTH)
@@ -69,23 +96,42 @@ final class CsvTable implements Table {
                         new InputStreamReader(
                                 new SequenceInputStream(file.text(), end), StandardCharsets.UTF_8.newDecoder()))
                 .iterator();
-        long bytes = 0;
-        CsvRecord record;
-        while (sample.size() <= SourceFile.SAMPLE_ROWS
-                && bytes < SourceFile.SAMPLE_BYTES
-                && (record = read()) != null) {
-            sample.add(record);
-            bytes += SourceFile.heapBytes(record.getFields());
+    }
+
+    /** The parser that accepts them is slower. */
+    private static boolean hasPaddedQuotes(OpenFile file, CsvDialect dialect) throws IOException {
+        return new String(file.text().readNBytes(1 << 16), StandardCharsets.ISO_8859_1)
+                .replaceAll("(?m)(^|[" + dialect.separator() + "])\"[^\"]*+(\"\"[^\"]*+)*+\"?", "$1")
+                .contains(dialect.separator() + " " + dialect.quote());
+    }
+
+    /** Drops the rows above a header that are clearly narrower than the table. R's header lacks one name. */
+    private void skipTitle() {
+        List<CsvRecord> rows = List.copyOf(sample);
+        int[] widths = rows.stream().mapToInt(row -> width(row.getFields())).toArray();
+        int[] sorted = Arrays.stream(widths).filter(width -> width > 0).sorted().toArray();
+        int usual = sorted.length == 0 ? 0 : sorted[sorted.length * 3 / 4];
+        int narrow = usual > 2 ? usual - 2 : usual - 1;
+        int count =
+                (int) Arrays.stream(widths).takeWhile(width -> width <= narrow).count();
+        if (count == 0 || count > MAX_TITLE_ROWS || count >= rows.size() - 1) {
+            return;
         }
-        List<String> first =
-                new ArrayList<>(sample.isEmpty() ? List.of() : sample.getFirst().getFields());
-        boolean hasHeader = options.header() != null ? options.header() : isHeader(first);
-        inferredHeader = hasHeader && options.header() == null ? List.copyOf(first) : List.of();
-        if (hasHeader) {
-            sample.poll();
+        IntStream.range(0, count).forEach(_ -> sample.remove());
+        if (isHeader(sample.getFirst().getFields().stream().map(String::strip).toList())) {
+            titleRows = count;
         } else {
-            requireNoSplitList(first);
+            rows.subList(0, count).reversed().forEach(sample::addFirst);
         }
+    }
+
+    /** Returns the number of cells up to the last one that is not blank. */
+    private static int width(List<String> cells) {
+        return cells.size()
+                - (int) cells.reversed().stream().takeWhile(String::isBlank).count();
+    }
+
+    private List<String> names(List<String> first) {
         if (hasHeader && !sample.isEmpty()) {
             // NumPy writes the header as a comment, and R omits the name of the row labels.
             first.set(0, first.getFirst().replaceFirst("^# ", ""));
@@ -95,14 +141,13 @@ final class CsvTable implements Table {
         }
         Set<String> unique = new LinkedHashSet<>();
         for (int column = 0; column < first.size(); column++) {
-            String name = hasHeader ? first.get(column).strip() : SchemaInference.POSITIONAL_PREFIX + (column + 1);
+            String name = hasHeader ? first.get(column) : SchemaInference.POSITIONAL_PREFIX + (column + 1);
             String candidate = name;
             for (int copy = 1; !unique.add(candidate); copy++) {
                 candidate = name + "." + copy;
             }
-            textColumns.set(column, isText(column, name, options));
         }
-        names = List.copyOf(unique);
+        return List.copyOf(unique);
     }
 
     private @Nullable CsvRecord read() {
@@ -127,59 +172,12 @@ final class CsvTable implements Table {
         }
     }
 
-    /** Identifiers such as 2101.00010 only look like numbers. */
-    private boolean isText(int column, String name, ReadOptions options) {
-        String keyColumn = options.columns().shardKeyColumn();
-        if (name.equals(keyColumn) || Integer.toString(column + 1).equals(keyColumn)) {
-            // The type of a shard key must not depend on the other rows of its file.
-            return true;
-        }
-        String textColumn = options.columns().textColumn();
-        if (name.equals(textColumn) || Integer.toString(column + 1).equals(textColumn)) {
-            return true;
-        }
-        boolean isId =
-                SchemaInference.isIdName(name) || name.equals(options.columns().idColumn());
-        boolean isLabel = name.matches("(?i)|.*[_ ]id");
-        return cells(column, 0)
-                .anyMatch(cell -> (isId && !cell.matches("\\d+(\\.0)?"))
-                        || (isLabel && cell.matches("\\d+\\.\\d+0"))
-                        || parse(cell) instanceof String);
-    }
-
-    private static char separator(OpenFile file, char usual) throws IOException {
-        String first = new String(file.text().readNBytes(4096), StandardCharsets.ISO_8859_1)
-                .lines()
-                .findFirst()
-                .orElse("")
-                // Separators within a quoted field or a list do not count.
-                .replaceAll("\"[^\"]*\"?|\\[[^\\]]*]?", "");
-        return (char) IntStream.of(usual, '\t', ';', '|')
-                .filter(c -> first.indexOf(c) >= 0)
-                .findFirst()
-                .orElse(usual);
-    }
-
-    /** TSV is often written without quoting. Every line is then a row, and a quote need not be closed. */
-    private static boolean hasLiteralQuotes(OpenFile file) throws IOException {
-        LineReader lines = new LineReader(file.text());
-        Set<Integer> widths = new HashSet<>();
-        boolean isLiteral = false;
-        for (long bytes = 0; bytes < SourceFile.SAMPLE_BYTES && lines.nextNonBlank(); bytes += lines.length()) {
-            String[] cells = new String(lines.bytes(), 0, lines.length(), StandardCharsets.ISO_8859_1).split("\t", -1);
-            widths.add(cells.length);
-            isLiteral |= Arrays.stream(cells)
-                    .anyMatch(cell -> cell.startsWith("\"") && !cell.matches("\"(?:[^\"]++|\"\")*+\"\r?"));
-        }
-        return isLiteral && widths.size() == 1 && !widths.contains(1);
-    }
-
     private Stream<String> cells(int column, int skippedRows) {
         return sample.stream()
                 .skip(skippedRows)
                 .filter(row -> column < row.getFieldCount())
-                .map(row -> row.getField(column))
-                .filter(cell -> !cell.isEmpty());
+                .map(row -> row.getField(column).strip())
+                .filter(cell -> !ColumnTypes.isMissing(cell));
     }
 
     private boolean isHeader(List<String> first) {
@@ -187,7 +185,7 @@ final class CsvTable implements Table {
             return false;
         }
         int[] numeric = IntStream.range(0, first.size())
-                .filter(i -> Values.isNumeric(first.get(i)))
+                .filter(i -> isNumeric(first.get(i)))
                 .toArray();
         if (numeric.length == 0) {
             return first.stream().noneMatch(cell -> cell.matches("(?s)\\s*[\\[{].*|[-+.\\deE]+[ ,;][-+.\\deE ,;]+"));
@@ -207,7 +205,7 @@ final class CsvTable implements Table {
         }
         if (first.getFirst().isEmpty()
                 || SchemaInference.isIdName(first.getFirst())
-                || Arrays.stream(numeric).allMatch(i -> cells(i, 1).anyMatch(cell -> cell.contains(".")))) {
+                || Arrays.stream(numeric).allMatch(i -> cells(i, 1).anyMatch(cell -> cell.matches(".*[.,].*")))) {
             return true;
         }
         throw file.needsOption("the first row counts up from " + base
@@ -217,36 +215,31 @@ final class CsvTable implements Table {
     /** Returns whether a cell of the first row differs in kind from the numbers or lists below it. */
     private boolean isNameOfNumbers(String cell, int column) {
         return cells(column, 1).findAny().isPresent()
-                && ((!Values.isNumeric(cell)
-                                && parse(cell) instanceof String
-                                && cells(column, 1).allMatch(Values::isNumeric))
+                && ((!isNumeric(cell)
+                                && !ColumnTypes.isMissing(cell)
+                                && ColumnTypes.literal(cell) == null
+                                && cells(column, 1).allMatch(CsvTable::isNumeric))
                         || (!cell.isEmpty()
                                 && !cell.startsWith("[")
                                 && cells(column, 1).allMatch(below -> below.startsWith("["))));
     }
 
-    private Object parse(String cell) {
-        String text = cell.strip();
-        if (number.reset(text).matches()) {
-            if (number.start(1) < text.length()) {
-                return NumberInput.parseDouble(text, true);
-            }
-            if (text.length() > 20) {
-                return cell;
-            }
-            return text.length() < 19 ? Long.valueOf(text) : new BigInteger(text);
+    private static boolean isNumeric(String cell) {
+        return Values.isNumeric(cell) || ColumnTypes.isNumber(cell);
+    }
+
+    /** Spreadsheets save empty rows. In a bare matrix, one is a missing vector, whose number the next row must not take. */
+    private @Nullable CsvRecord nextRecord() {
+        CsvRecord record = sample.isEmpty() ? read() : sample.remove();
+        while (record != null && hasHeader && width(record.getFields()) == 0) {
+            record = read();
         }
-        return switch (text) {
-            case "true", "True", "TRUE" -> true;
-            case "false", "False", "FALSE" -> false;
-            case "NaN", "nan" -> Double.NaN;
-            default -> JsonValues.containerOrText(cell);
-        };
+        return record;
     }
 
     @Override
     public @Nullable Map<String, @Nullable Object> next() {
-        CsvRecord record = sample.isEmpty() ? read() : sample.remove();
+        CsvRecord record = nextRecord();
         if (record == null) {
             return null;
         }
@@ -260,15 +253,25 @@ final class CsvTable implements Table {
         }
         Map<String, @Nullable Object> row = LinkedHashMap.newLinkedHashMap(names.size());
         for (int column = 0; column < names.size(); column++) {
-            String cell = record.getField(column);
-            row.put(names.get(column), cell.isEmpty() ? null : textColumns.get(column) ? cell : parse(cell));
+            String cell = isPadded ? record.getField(column).strip() : record.getField(column);
+            if (column < namedColumns || !cell.isEmpty()) {
+                row.put(names.get(column), cell.isEmpty() ? null : cell);
+            }
         }
         return row;
     }
 
     @Override
     public boolean skip() {
-        return sample.poll() != null || read() != null;
+        return nextRecord() != null;
+    }
+
+    @Override
+    public List<String> notes() {
+        return titleRows == 0
+                ? List.of()
+                : List.of(
+                        "title    " + titleRows + (titleRows == 1 ? " row" : " rows") + " above the header, not read");
     }
 
     @Override

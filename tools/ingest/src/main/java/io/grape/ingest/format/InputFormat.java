@@ -119,7 +119,12 @@ public enum InputFormat {
         if (line.startsWith("{") || line.startsWith("[")) {
             return JSON;
         }
-        return line.contains("\t") ? TSV : line.contains(",") ? CSV : null;
+        return prefix.contains("\t") ? TSV : prefix.contains(",") || prefix.contains(";") ? CSV : null;
+    }
+
+    /** Returns whether every cell is a text. */
+    boolean isUntyped() {
+        return this == CSV || this == TSV;
     }
 
     /** Returns whether rows can have a word as their id. */

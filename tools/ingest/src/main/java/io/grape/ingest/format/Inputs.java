@@ -36,6 +36,11 @@ public final class Inputs {
     private static final Pattern AUXILIARY =
             Pattern.compile("[._][^=]*|.*\\.(rejects\\.jsonl|ingest(\\.lock|\\.lock\\.guard|\\.tmp)?)");
 
+    private static final int MAX_NOTES = 20;
+    private static final Pattern TEXT_FILE = Pattern.compile("(?is).*\\.(txt|md|markdown|rst)(: not a data file)?");
+    private static final String TEXT_FILES = ". Plain text is not read; put each text in a row of a table,"
+            + " as in docs/how-to/ingest.md#import-text-files";
+
     private final List<SourceFile> files = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
     private final ReadOptions options;
@@ -65,7 +70,8 @@ public final class Inputs {
         if (inputs.files.isEmpty()) {
             throw new GrapeException(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                    paths.getFirst() + ": there are no rows in a supported format; check the path and --format");
+                    paths.getFirst() + ": there are no rows in a supported format; check the path and --format"
+                            + (inputs.skipped.stream().anyMatch(TEXT_FILE.asMatchPredicate()) ? TEXT_FILES : ""));
         }
         if (options.columns().idColumn() == null) {
             inputs.requireDistinctLeadingIds();
@@ -131,7 +137,14 @@ public final class Inputs {
     }
 
     private void add(Path path, Path name) throws IOException {
-        SourceFile file = SourceFile.inspect(path, name, options);
+        SourceFile file;
+        try {
+            file = SourceFile.inspect(path, name, options);
+        } catch (GrapeException failure) {
+            throw TEXT_FILE.matcher(name.toString()).matches()
+                    ? failure.withMessage(failure.getMessage() + TEXT_FILES)
+                    : failure;
+        }
         if (file == null) {
             skipped.add(path + ": no rows");
             return;
@@ -240,10 +253,10 @@ public final class Inputs {
                     + group.getFirst().format().name().toLowerCase(Locale.ROOT) + "):");
             mapping.forEach(line -> lines.add("  " + line));
             group.stream()
-                    .map(SourceFile::unread)
-                    .filter(names -> !names.isEmpty())
+                    .flatMap(file -> file.notes().stream())
                     .distinct()
-                    .forEach(names -> lines.add("  other datasets, not read: " + String.join(", ", names)));
+                    .limit(MAX_NOTES)
+                    .forEach(note -> lines.add("  " + note));
         });
         skipped.forEach(note -> lines.add("Skipped " + note));
         return lines;

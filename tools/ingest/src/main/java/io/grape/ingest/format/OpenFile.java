@@ -1,6 +1,7 @@
 package io.grape.ingest.format;
 
 import com.github.luben.zstd.ZstdInputStream;
+import com.google.common.io.ByteSource;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.jhdf.exceptions.UnsupportedHdfException;
@@ -10,6 +11,7 @@ import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,9 +63,20 @@ final class OpenFile implements AutoCloseable {
                 : in;
     }
 
-    /** Opens the content after any UTF-8 byte order mark. */
+    /** Opens the content as UTF-8, after any byte order mark. */
     InputStream text() throws IOException {
         InputStream in = stream();
+        if (startsWith(in, "fffe") || startsWith(in, "feff")) {
+            ByteSource bytes = new ByteSource() {
+                @Override
+                public InputStream openStream() {
+                    return in;
+                }
+            };
+            return bytes.asCharSource(StandardCharsets.UTF_16)
+                    .asByteSource(StandardCharsets.UTF_8)
+                    .openBufferedStream();
+        }
         in.skipNBytes(startsWith(in, "efbbbf") ? 3 : 0);
         return in;
     }
@@ -121,12 +134,15 @@ final class OpenFile implements AutoCloseable {
         }
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CharacterCodingException) {
-                return unsupported("the text is not UTF-8; convert it with iconv");
+                return unsupported("the text is not UTF-8; save it as 'CSV UTF-8', or convert it with iconv");
+            }
+            if (cause instanceof UnsupportedHdfException) {
+                return unsupported(cause.getMessage()
+                        + "; write the file without h5py's libver=\"latest\" or special filters, or save it as npz");
             }
             // The reader libraries throw these for valid files that need a feature, codec or size they do not support.
             if (cause instanceof UnsupportedOperationException
                     || cause instanceof LinkageError
-                    || cause instanceof UnsupportedHdfException
                     || cause instanceof StreamConstraintsException) {
                 return unsupported(
                         cause.getMessage() + "; save the data as Parquet with Snappy or zstd, or as JSON Lines");

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param header whether a CSV file has a header, or null to infer it
  * @param firstId first id of rows without ids, or null to choose ids that are not in use
  * @param shardKey shard key of all rows, or null if a column holds their keys or they have none
+ * @param decimalMark how a CSV file spells numbers, or null to infer it
+ * @param dateOrder how the file spells dates, or null to infer it
  */
 public record ReadOptions(
         @Nullable InputFormat format,
@@ -22,7 +24,9 @@ public record ReadOptions(
         @Nullable String dataset,
         @Nullable Boolean header,
         @Nullable Long firstId,
-        @Nullable ShardKey shardKey) {
+        @Nullable ShardKey shardKey,
+        @Nullable DecimalMark decimalMark,
+        @Nullable DateOrder dateOrder) {
     /** Infers everything. */
     public static final ReadOptions DEFAULTS = new ReadOptions(null, MappingOptions.DEFAULTS, null, null, null);
 
@@ -36,6 +40,17 @@ public record ReadOptions(
         this(format, columns, dataset, header, firstId, null);
     }
 
+    /** Creates options that infer the spelling of numbers and dates. */
+    public ReadOptions(
+            @Nullable InputFormat format,
+            MappingOptions columns,
+            @Nullable String dataset,
+            @Nullable Boolean header,
+            @Nullable Long firstId,
+            @Nullable ShardKey shardKey) {
+        this(format, columns, dataset, header, firstId, shardKey, null, null);
+    }
+
     /** Rejects options that have no effect on a format. */
     void requireApplicable(OpenFile file, InputFormat fileFormat) {
         String files = fileFormat.name().toLowerCase(Locale.ROOT) + " files";
@@ -45,13 +60,19 @@ public record ReadOptions(
                 && fileFormat != InputFormat.JSON) {
             throw noEffect(file, "--dataset", files + " have no datasets");
         }
-        if (header != null && fileFormat != InputFormat.CSV && fileFormat != InputFormat.TSV) {
+        if (header != null && !fileFormat.isUntyped()) {
             throw noEffect(file, "--header", files + " have no header row");
+        }
+        if (decimalMark != null && !fileFormat.isUntyped()) {
+            throw noEffect(file, "--decimal-mark", files + " store numbers as such");
         }
         boolean hasColumns = switch (fileFormat) {
             case FVECS, BVECS, IVECS, FBIN, U8BIN, I8BIN, NPY, GVEC -> false;
             default -> true;
         };
+        if (dateOrder != null && !hasColumns) {
+            throw noEffect(file, "--date-order", files + " have no columns");
+        }
         boolean selectsVector =
                 columns.vectorColumns().stream().anyMatch(column -> !column.endsWith("=" + Table.VECTOR));
         if (!hasColumns && (columns.idColumn() != null || selectsVector || columns.payloadColumn() != null)) {

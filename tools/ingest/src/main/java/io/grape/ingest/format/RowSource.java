@@ -17,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -36,6 +37,7 @@ public final class RowSource implements RowReader {
     private OpenFile file;
     private @Nullable Table table;
     private Table.@Nullable VectorReader vectorReader;
+    private Consumer<Map<String, @Nullable Object>> converter = _ -> {};
     private PointId firstId = PointId.of(0);
     private boolean isFinished;
     private long finishedBytes;
@@ -96,6 +98,7 @@ public final class RowSource implements RowReader {
     private Table openTable() throws IOException {
         Table opened = source.format().open(file, options);
         table = opened;
+        converter = source.types().newConverter();
         vectorReader = source.partition().isEmpty() && options.columns().equals(MappingOptions.DEFAULTS)
                 ? opened.vectorReader()
                 : null;
@@ -115,6 +118,7 @@ public final class RowSource implements RowReader {
             if (values == null) {
                 return false;
             }
+            converter.accept(values);
             map(values, row);
         } catch (MappingException invalid) {
             row.reject(ErrorCode.MALFORMED_MESSAGE, String.valueOf(invalid.getMessage()));

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -36,13 +37,14 @@ import org.jspecify.annotations.Nullable;
  * @param bytes size of the file
  * @param identity digest of the file's name, partition, dataset, size and content, which is sampled above 64 MiB
  * @param partition columns from directory names of the form {@code key=value}
+ * @param types what the texts in the columns stand for
  * @param mapping roles of the columns
  * @param leadingId describes the id of the first row and its shard key; null if it has no id
  * @param hasUntypedKeys whether the shard key column is text that can also stand for numbers
  * @param emptyKeys shard keys of the exported collection that have no points
  * @param schema schema of the exported collection, or null if the file is not an export
  * @param metric default metric of a file that is not an export
- * @param unread arrays in the file that are not imported
+ * @param notes lines about what is respelled or not read
  */
 record SourceFile(
         Path path,
@@ -50,13 +52,14 @@ record SourceFile(
         long bytes,
         UUID identity,
         Map<String, Object> partition,
+        ColumnTypes types,
         ColumnMapping mapping,
         @Nullable String leadingId,
         boolean hasUntypedKeys,
         List<ShardKey> emptyKeys,
         @Nullable CollectionSchema schema,
         Metric metric,
-        List<String> unread) {
+        List<String> notes) {
     static final int SAMPLE_ROWS = 1000;
     static final int SAMPLE_BYTES = 16 << 20;
     private static final int DIGEST_BLOCK_BYTES = 64 << 10;
@@ -79,7 +82,10 @@ record SourceFile(
                     return null;
                 }
                 Map<String, Object> partition = partition(name);
-                sample.forEach(row -> partition.forEach(row::putIfAbsent));
+                // An export or a list of words must come back as it is.
+                ColumnTypes types = new ColumnTypes(
+                        declared != null || format.hasWords() ? List.of() : sample, options, format.isUntyped());
+                sample.forEach(types.newConverter().andThen(row -> partition.forEach(row::putIfAbsent)));
                 CollectionSchema schema =
                         declared == null ? null : SchemaCodec.decodeDescription(Trees.fromJson(declared));
                 MappingOptions columns = format.hasWords() && sample.getFirst().containsKey(WordTable.WORD)
@@ -102,25 +108,29 @@ record SourceFile(
                         Files.size(path),
                         identity,
                         partition,
+                        types,
                         mapping,
                         sample.isEmpty() ? null : describeId(sample.getFirst(), mapping),
-                        format == InputFormat.CSV
-                                || format == InputFormat.TSV
-                                || (hasExportedKeys && format == InputFormat.PARQUET),
+                        format.isUntyped() || (hasExportedKeys && format == InputFormat.PARQUET),
                         hasExportedKeys && declared != null ? ExportFile.emptyKeys(declared) : List.of(),
                         columns.vectorColumns().isEmpty() ? schema : null,
-                        switch (format) {
-                            case HDF5 -> Hdf5Cursor.metric(path);
-                            case FAISS -> FaissIndex.metric(file);
-                            default -> Metric.COSINE;
-                        },
-                        table.unread());
+                        metric(format, file, path),
+                        Stream.concat(table.notes().stream(), types.describe().stream())
+                                .toList());
             } catch (MappingException ambiguous) {
                 throw file.needsOption(String.valueOf(ambiguous.getMessage()));
             } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError failure) {
                 throw file.translate(format.name(), failure);
             }
         }
+    }
+
+    private static Metric metric(InputFormat format, OpenFile file, Path path) throws IOException {
+        return switch (format) {
+            case HDF5 -> Hdf5Cursor.metric(path);
+            case FAISS -> FaissIndex.metric(file);
+            default -> Metric.COSINE;
+        };
     }
 
     private static void requireEffect(ReadOptions options, ColumnMapping mapping, OpenFile file) {

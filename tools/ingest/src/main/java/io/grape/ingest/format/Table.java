@@ -65,6 +65,11 @@ interface Table {
         return List.of();
     }
 
+    /** Returns lines for the description of the mapping, about what the reader leaves out. */
+    default List<String> notes() {
+        return unread().isEmpty() ? List.of() : List.of("other datasets, not read: " + String.join(", ", unread()));
+    }
+
     /** Returns a row with one column. */
     static Map<String, @Nullable Object> row(String column, @Nullable Object value) {
         Map<String, @Nullable Object> row = new LinkedHashMap<>(4);
