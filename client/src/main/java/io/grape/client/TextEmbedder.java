@@ -7,6 +7,7 @@ import io.grape.client.internal.call.ModelClaims;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.ReplyDecoder.Embedded;
 import io.grape.client.internal.routing.RequestRouter;
+import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
@@ -43,7 +44,8 @@ import java.util.function.UnaryOperator;
  * <p>The first documents record their model in the schema, after which the vector rejects other models. The methods block for at
  * most the request timeout, plus a lookup. They throw {@link GrapeException} with {@code BAD_REQUEST} for an unknown or a different
  * model, {@code VALIDATION_FAILED} for a text that is refused, {@code DIMENSION_MISMATCH} for a model of another size, and
- * {@code IO_FAILURE}, {@code TIMED_OUT} or {@code RATE_LIMITED} if the endpoint fails. Thread-safe.
+ * {@code IO_FAILURE}, {@code TIMED_OUT} or {@code RATE_LIMITED} if the endpoint fails. {@link ErrorDetails#actual} is then the index
+ * of the first text without a vector, if it is known. Thread-safe.
  */
 public final class TextEmbedder {
     private static final Set<ErrorCode> FAULTS_OF_A_QUERY = Set.of(
@@ -237,14 +239,28 @@ public final class TextEmbedder {
             if (remainingNs <= 0) {
                 throw new GrapeException(
                         ErrorCode.TIMED_OUT,
+                        ErrorDetails.about(model)
+                                .withValues(texts.size(), vectors.size())
+                                .withRetryAfterMs(0),
                         "model " + Checks.quote(model) + " embedded only " + vectors.size() + " of " + texts.size()
                                 + " texts in time; send fewer, or raise the timeout");
             }
             List<String> part = nextPart(texts.subList(vectors.size(), texts.size()), dimension);
-            Embedded reply = router.withTimeout(remainingNs)
-                    .await(
-                            router.request().embed(binding.cached().id(), dimension, areStored, part, model, identity),
-                            ReplyDecoder::embedded);
+            Embedded reply;
+            try {
+                reply = router.withTimeout(remainingNs)
+                        .await(
+                                router.request()
+                                        .embed(binding.cached().id(), dimension, areStored, part, model, identity),
+                                ReplyDecoder::embedded);
+            } catch (GrapeException failure) {
+                ErrorDetails details = failure.details();
+                if (details.actual() == null || !details.subject().equals(model)) {
+                    throw failure;
+                }
+                details = details.withValues(texts.size(), vectors.size() + details.actual());
+                throw new GrapeException(failure.code(), details, String.valueOf(failure.getMessage()));
+            }
             // After a failover, the next part may reach a node with other settings.
             identity = reply.identity();
             vectors.addAll(reply.vectors());

@@ -37,6 +37,7 @@ class TextCommandsTest {
     @TempDir
     private static Path directory;
 
+    private static volatile int outageStatus;
     private static HttpServer endpoint;
     private static ServedNode node;
 
@@ -82,7 +83,7 @@ class TextCommandsTest {
         try (exchange) {
             exchange.sendResponseHeaders(
                     CALLS_UNTIL_OUTAGE.decrementAndGet() == 0
-                            ? 500
+                            ? outageStatus
                             : texts.stream().anyMatch(text -> text.startsWith("endless")) ? 400 : 200,
                     body.length);
             exchange.getResponseBody().write(body);
@@ -155,8 +156,11 @@ class TextCommandsTest {
                         .toList());
         String command =
                 "ingest " + file + " -c many --create --metric euclidean --batch 50 --text-column text --model a";
+        outageStatus = 401;
         CALLS_UNTIL_OUTAGE.set(8);
-        assertThat(run(false, command)).contains("status 500", "first 100 rows");
+        assertThat(run(false, command)).contains("status 401", "first 100 rows");
+        outageStatus = 500;
+        CALLS_UNTIL_OUTAGE.set(3);
         assertThat(run(true, command)).contains("Resumed from row 100", "500 inserted");
         assertThat(run(true, "search -c many -k 1 --exact --text 321,1")).containsPattern("321 +0.0");
     }

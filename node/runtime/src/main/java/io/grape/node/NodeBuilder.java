@@ -234,7 +234,7 @@ final class NodeBuilder {
                         ResidentMemory.ofProcess()::usedPercent,
                         workload.pressure()),
                 config.operation().embeddingModels().stream()
-                        .map(model -> register(EmbeddingEndpoint.open(model)))
+                        .map(model -> register(EmbeddingEndpoint.open(model, System.getenv())))
                         .toList()));
         link.setHandlers(agents.ingress(), agents.endpoints());
         addresses.announceTo(agents.monitor().peers()::suspected);

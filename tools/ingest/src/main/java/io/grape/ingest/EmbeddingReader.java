@@ -13,22 +13,16 @@ import io.grape.model.json.PointCodec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /** Reads rows ahead, and adds the vectors of their texts. A row whose text a model refuses is rejected. Not thread-safe. */
 final class EmbeddingReader implements RowReader {
-    private static final long RETRY_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
-
     private final RowReader source;
     private final TextEmbedder embedder;
     private final Map<String, String> modelByVector;
     private final Duration stallTimeout;
-    private final Set<String> workingModels = new HashSet<>();
     private final Queue<InputRow> ahead = new ArrayDeque<>();
 
     EmbeddingReader(RowReader source, TextEmbedder embedder, Map<String, String> modelByVector, Duration stallTimeout) {
@@ -71,38 +65,44 @@ final class EmbeddingReader implements RowReader {
         });
     }
 
-    /** An endpoint refuses a whole call because of one text, which bisection finds. */
+    /** The node keeps the vectors that it has computed, so a repeated request pays only for the others. */
     private void embed(List<InputRow> rows, String vector, String model) {
-        try {
-            List<float[]> vectors = awaitQuota(rows.stream().map(InputRow::text).toList(), vector, model);
-            for (int i = 0; i < rows.size(); i++) {
-                rows.get(i).addVector(vector, vectors.get(i));
-            }
-        } catch (GrapeException failure) {
-            if (failure.code() != ErrorCode.VALIDATION_FAILED) {
-                throw failure;
-            }
-            if (rows.size() == 1) {
-                // Fails if the endpoint refuses every text, as it does if it does not know the model.
-                if (!workingModels.contains(model)) {
-                    var _ = embedder.query(vector, model, "dimension");
-                    workingModels.add(model);
+        long progressNs = System.nanoTime();
+        long finished = 0;
+        while (true) {
+            List<InputRow> valid = rows.stream().filter(InputRow::isValid).toList();
+            try {
+                List<float[]> vectors = embedder.documents(
+                        vector, model, valid.stream().map(InputRow::text).toList());
+                for (int i = 0; i < valid.size(); i++) {
+                    valid.get(i).addVector(vector, vectors.get(i));
                 }
-                rows.getFirst().reject(failure.code(), String.valueOf(failure.getMessage()));
-            } else {
-                embed(rows.subList(0, rows.size() / 2), vector, model);
-                embed(rows.subList(rows.size() / 2, rows.size()), vector, model);
+                return;
+            } catch (GrapeException failure) {
+                Long position = failure.details().actual();
+                boolean isRefusal = position != null && failure.code() == ErrorCode.VALIDATION_FAILED;
+                if (position != null && (position > finished || isRefusal)) {
+                    finished = position;
+                    progressNs = System.nanoTime();
+                }
+                if (isRefusal) {
+                    valid.get((int) finished).reject(failure.code(), String.valueOf(failure.getMessage()));
+                } else {
+                    pauseOrThrow(failure, System.nanoTime() - progressNs);
+                }
             }
         }
     }
 
-    private List<float[]> awaitQuota(List<String> texts, String vector, String model) {
-        long startNs = System.nanoTime();
-        return Retries.DEFAULT.repeat(() -> embedder.documents(vector, model, texts), (failure, _) -> {
-            long waitedNs = System.nanoTime() - startNs;
-            boolean isRepeated = failure.code() == ErrorCode.RATE_LIMITED && waitedNs <= stallTimeout.toNanos();
-            return isRepeated ? Duration.ofNanos(Math.max(RETRY_DELAY_NS, waitedNs / 2)) : null;
-        });
+    private void pauseOrThrow(GrapeException failure, long stalledNs) {
+        if (failure.details().retryAfterMs() < 0) {
+            throw failure;
+        }
+        if (stalledNs > stallTimeout.toNanos()) {
+            throw failure.withMessage(failure.getMessage() + ". No text was embedded for " + stallTimeout.toSeconds()
+                    + " s; to wait longer, raise --stall-timeout");
+        }
+        Retries.DEFAULT.pause().accept(Duration.ofMillis(failure.details().retryAfterMs()));
     }
 
     @Override

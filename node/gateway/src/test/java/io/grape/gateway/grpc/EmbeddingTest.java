@@ -241,8 +241,7 @@ class EmbeddingTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             401 wrong key sk-very-secret                                         | 503 | status 401
-            400 sk-very-secret                                                   | 422 | too long
-            429 sk-very-secret                                                   | 429 | retry later
+            429 insufficient_quota sk-very-secret                                | 503 | (insufficient_quota)
             307 moved                                                            | 503 | Redirects
             200 sk-very-secret                                                   | 503 | other than JSON
             200 {'data':[{'embedding':[1,2]}]}                                   | 503 | 1 vectors for 2 texts
@@ -263,6 +262,16 @@ class EmbeddingTest {
         assertNothingWritten();
     }
 
+    @ParameterizedTest
+    @CsvSource({"400, 503, refuses every text", "429, 429, retry later", "502, 503, status 502"})
+    void lastingFailureWritesNothingAndRevealsNoSecret(int answer, int status, String message) {
+        forcedAnswer = answer + " " + SECRET;
+        HttpResponse<String> reply = send("PUT", "/points?timeout=1", upsert("a<1,0>"));
+        assertThat(reply.body()).contains(message).doesNotContain(SECRET, "127.0.0.1");
+        assertThat(reply.statusCode()).isEqualTo(status);
+        assertNothingWritten();
+    }
+
     @Test
     void exampleIsNotTakenFromTheVectorOfAnotherModel() {
         ok("PUT", "/points", upsert("{'':a<1,0>,'v':b<1,0>}"));
@@ -275,12 +284,11 @@ class EmbeddingTest {
     @Test
     void longTextsArriveWholeUpToTheLimit() {
         String longest = "語".repeat(MessageLimits.MAX_EMBED_CHARS - 4) + " 1,2";
-        String body = "{'batch':{'ids':[1,2],'vectors':[{'model':'b','text':'%s'},{'model':'b','text':'%1$s'}]}}";
-        ok("PUT", "/points", body.formatted(longest));
-        assertThat(CALLS)
-                .hasSize(2)
-                .allMatch(call -> call.at("/input/0").asString().equals(longest));
-        assertThat(send("PUT", "/points", body.formatted("x" + longest)).statusCode())
+        String body = "{'batch':{'ids':[1,2],'vectors':[{'model':'b','text':'%s'},{'model':'b','text':'%s'}]}}";
+        String other = longest.replace("1,2", "3,4");
+        ok("PUT", "/points", body.formatted(longest, other));
+        assertThat(CALLS).extracting(call -> call.at("/input/0").asString()).containsExactly(longest, other);
+        assertThat(send("PUT", "/points", body.formatted("x" + longest, other)).statusCode())
                 .isEqualTo(422);
     }
 

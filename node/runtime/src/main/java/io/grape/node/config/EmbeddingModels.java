@@ -69,7 +69,7 @@ final class EmbeddingModels {
                 "name must consist of letters, digits and _ . / : @ + -, and must not be that of BM25");
         require(
                 isPlainUrl(model.url()),
-                "url must be like http://localhost:11434/v1, without a user or a query; put a key in api-key-file or api-key-env");
+                "url must be like http://localhost:11434/v1, without a user or a query other than api-version; put a key in api-key-file or api-key-env");
         require(model.keyFile() == null || model.keyVariable() == null, "set only one of api-key-file and api-key-env");
         require(
                 model.keyVariable() == null || model.keyVariable().matches("[A-Za-z_]\\w*"),
@@ -82,7 +82,8 @@ final class EmbeddingModels {
 
     private static boolean isPlainUrl(String url) {
         try {
-            return url.matches("https?://[^/@?#]+(/[^?#]*)?") && new URI(url).getHost() != null;
+            return url.matches("https?://[^/@?#]+(/[^?#]*)?(\\?api-version=[\\w.-]+)?")
+                    && new URI(url).getHost() != null;
         } catch (URISyntaxException invalid) {
             return false;
         }

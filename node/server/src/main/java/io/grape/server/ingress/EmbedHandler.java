@@ -15,6 +15,7 @@ import io.grape.model.ModelException;
 import io.grape.model.schema.RecordedModel;
 import io.grape.platform.HotPath;
 import io.grape.server.embedding.EmbeddingEndpoint;
+import io.grape.server.embedding.EmbeddingJob;
 import io.grape.server.security.CollectionAuthorizer;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.store.group.HostedGroup;
@@ -99,10 +100,11 @@ final class EmbedHandler implements InlineHandler {
         int timeoutMs = request.timeoutMs() > 0 ? request.timeoutMs() : Integer.MAX_VALUE;
         long deadlineNs = System.nanoTime()
                 + TimeUnit.MILLISECONDS.toNanos(timeoutMs - Math.min(REPLY_MARGIN_MS, timeoutMs / 10));
+        String scope = " " + request.collectionId() + caller.shareHolder();
         Thread ingress = Thread.currentThread();
         Thread.ofVirtual().name("grape-embed").start(() -> {
             try {
-                List<float[]> vectors = endpoint.embed(texts, areStored, dimension, deadlineNs);
+                List<float[]> vectors = new EmbeddingJob(endpoint, texts, areStored, dimension, deadlineNs).run(scope);
                 finished.add(() -> reply(key, endpoint.model().identity(), vectors));
             } catch (RuntimeException | Error failure) {
                 finished.add(() -> reject(key, failure));
