@@ -373,6 +373,9 @@
                         <!-- The default order is that of the file system, which differs between checkouts. -->
                         <runOrder>alphabetical</runOrder>
                         <trimStackTrace>false</trimStackTrace>
+                        <environmentVariables>
+                            <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
+                        </environmentVariables>
                         <systemPropertyVariables>
                             <!-- Keeps the data directories and node logs of a failed test. -->
                             <junit.jupiter.tempdir.cleanup.mode.default>ON_SUCCESS</junit.jupiter.tempdir.cleanup.mode.default>

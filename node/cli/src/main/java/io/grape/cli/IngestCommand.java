@@ -81,6 +81,12 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
     private boolean create;
 
     @Option(
+            names = "--delete-missing",
+            description = "Afterwards, show how many points have an id that is in no row, and delete them. "
+                    + "With shard keys, this affects only those of the rows")
+    private boolean deleteMissing;
+
+    @Option(
             names = "--metric",
             completionCandidates = MetricConverter.class,
             description = "Distance metric: dot, cosine, euclidean or manhattan. An existing collection must match. "
@@ -300,6 +306,7 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
                 .excludes("--id-column", "--first-id", "--generate-ids")
                 .excludes("--bulk", "--max-search-p99", "--dry-run")
                 .excludes("--shard-key", "--shard-key-column")
+                .excludes("--delete-missing", "--dry-run")
                 .notNegative("--first-id")
                 .positive("--stall-timeout");
         Import prepared = dryRun ? null : prepare();
@@ -341,6 +348,7 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
             prepared.embed(equals < 0 ? usualVector : option.substring(0, equals), model);
         }
         return prepared.create(create)
+                .deleteMissing(deleteMissing)
                 .metric(metric)
                 .batch(throughput.batch)
                 .inFlight(throughput.inFlight)
@@ -385,6 +393,9 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
                 result.pointsPerSecond());
         out.printf(
                 "%,d inserted, %,d replaced, %,d rejected%n", result.inserted(), result.replaced(), result.rejected());
+        if (deleteMissing) {
+            out.printf("%,d deleted%n", result.deleted());
+        }
         if (result.resumedFromRow() > 0) {
             out.printf("Resumed from row %,d%n", result.resumedFromRow());
         }
@@ -405,6 +416,9 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
                 .put("rejected", result.rejected());
         if (result.rejected() > 0) {
             json.put("rejects", result.rejectsFile().toString());
+        }
+        if (deleteMissing) {
+            json.put("deleted", result.deleted());
         }
         json.put("inserted", result.inserted())
                 .put("replaced", result.replaced())

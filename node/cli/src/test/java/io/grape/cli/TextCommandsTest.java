@@ -29,6 +29,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that embed text, over UDP. The vector of a text is the two numbers at its end. */
 class TextCommandsTest {
@@ -163,6 +165,63 @@ class TextCommandsTest {
         CALLS_UNTIL_OUTAGE.set(3);
         assertThat(run(true, command)).contains("Resumed from row 100", "500 inserted");
         assertThat(run(true, "search -c many -k 1 --exact --text 321,1")).containsPattern("321 +0.0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"float32", "float16"})
+    void changedFileKeepsOnlyTheVectorsThatAreStillRight(String datatype) throws IOException {
+        String name = "sync" + datatype;
+        run(
+                true,
+                "collection create -c " + name + " --schema {'vectors':{'size':2,'distance':'Cosine','datatype':'"
+                        + datatype + "'}}");
+        Path first = Files.writeString(directory.resolve(name + "1.csv"), """
+                id,title,text
+                1,"t 0,1","a 3,1"
+                2,"t 0,2","b 7,2"
+                3,"t 0,3","c 1,9"
+                4,"t 0,4","d 5,3"
+                5,"t 0,5","e 2,3"
+                """);
+        Path second = Files.writeString(directory.resolve(name + "2.csv"), """
+                id,title,text
+                1,"u 0,1","a 3,1"
+                2,"t 0,2","b -1,0"
+                3,"t 0,3","c 1,9"
+                5,"t 0,5",
+                """);
+        String options = " -c " + name + " --model a --text-column ";
+        assertThat(run(true, "ingest " + first + options + "text")).doesNotContain("Kept");
+        assertThat(run(true, "ingest " + first + options + "text")).contains("Kept 5 vectors");
+        run(true, "upsert -c " + name + " {'id':3,'vector':[0,-1],'payload':{'text':'c'}}");
+
+        assertThat(run(false, "ingest " + second + options + "text --delete-missing"))
+                .contains("Kept 1 vectors", "Deleting 1 points", "1 deleted", "1 rejected");
+        String search = "search -c " + name + " -k 1 --exact --text ";
+        assertThat(run(true, search + "3,1")).contains("u 0,1");
+        assertThat(run(true, search + "-1,0")).contains("b -1,0");
+        assertThat(run(true, search + "1,9")).contains("c 1,9");
+        assertThat(run(true, "collection scroll -c " + name)).contains("e 2,3").doesNotContain("d 5,3");
+
+        assertThat(run(true, "ingest " + second + options + "title")).doesNotContain("Kept");
+    }
+
+    @Test
+    void missingPointsAreDeletedOnlyUnderTheKeysOfTheRowsAndIfEveryRowHasAnId() throws IOException {
+        Path file = directory.resolve("keyed.csv");
+        String ingest = "ingest " + file
+                + " -c keyed --create --shard-key-column k --text-column text --model a --delete-missing";
+        Files.writeString(file, "id;k;text\n1;ann;a 1,0\n2;ann;b 1,1\n2;bob;c 1,2\n");
+        assertThat(run(true, ingest)).contains("0 deleted");
+
+        Files.writeString(file, "id;k;text\n1;ann;a 1,0\n3;cy;d 1,3\n2;ann;b;1,1\n");
+        assertThat(run(false, ingest)).contains("no point was deleted", "row 2");
+
+        Files.writeString(file, "id;k;text\n1;ann;a 1,0\n4;dee;e 1,4\n");
+        assertThat(run(true, ingest)).contains("Kept 1 vectors", "1 deleted");
+        assertThat(run(true, "collection scroll -c keyed"))
+                .contains("a 1,0", "c 1,2", "d 1,3")
+                .doesNotContain("b 1,1");
     }
 
     @Test

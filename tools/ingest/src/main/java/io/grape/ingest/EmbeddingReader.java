@@ -22,13 +22,20 @@ final class EmbeddingReader implements RowReader {
     private final RowReader source;
     private final TextEmbedder embedder;
     private final Map<String, String> modelByVector;
+    private final UnchangedTexts unchanged;
     private final Duration stallTimeout;
     private final Queue<InputRow> ahead = new ArrayDeque<>();
 
-    EmbeddingReader(RowReader source, TextEmbedder embedder, Map<String, String> modelByVector, Duration stallTimeout) {
+    EmbeddingReader(
+            RowReader source,
+            TextEmbedder embedder,
+            Map<String, String> modelByVector,
+            UnchangedTexts unchanged,
+            Duration stallTimeout) {
         this.source = source;
         this.embedder = embedder;
         this.modelByVector = modelByVector;
+        this.unchanged = unchanged;
         this.stallTimeout = stallTimeout;
     }
 
@@ -54,19 +61,21 @@ final class EmbeddingReader implements RowReader {
             ahead.add(row);
             chars += row.text().length();
         }
-        modelByVector.forEach((vector, model) -> {
+        for (Map.Entry<String, String> entry : modelByVector.entrySet()) {
+            String vector = entry.getKey();
+            String model = entry.getValue();
             List<InputRow> rows = ahead.stream().filter(InputRow::isValid).toList();
             if (PointCodec.isBm25(model)) {
                 Bm25 options = rows.isEmpty() ? null : embedder.bm25Options(vector);
                 rows.forEach(row -> row.addVector(vector, new Vector.Text(row.text(), options)));
             } else {
-                embed(rows, vector, model);
+                embed(unchanged.reuse(rows, vector, model), vector, model);
             }
-        });
+        }
     }
 
     /** The node keeps the vectors that it has computed, so a repeated request pays only for the others. */
-    private void embed(List<InputRow> rows, String vector, String model) {
+    private void embed(List<InputRow> rows, String vector, String model) throws IOException {
         long progressNs = System.nanoTime();
         long finished = 0;
         while (true) {
@@ -77,6 +86,7 @@ final class EmbeddingReader implements RowReader {
                 for (int i = 0; i < valid.size(); i++) {
                     valid.get(i).addVector(vector, vectors.get(i));
                 }
+                unchanged.remember(valid, vector, model, vectors);
                 return;
             } catch (GrapeException failure) {
                 Long position = failure.details().actual();

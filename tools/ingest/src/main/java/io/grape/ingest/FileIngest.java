@@ -435,6 +435,7 @@ final class FileIngest {
                 checkpoint.points() - initialCheckpoint.points(),
                 System.nanoTime() - startNs,
                 searchProbe == null ? 0 : searchProbe.lastP99Ns(),
-                settings.rejects());
+                settings.rejects(),
+                0);
     }
 }

@@ -37,6 +37,7 @@ public final class Import {
 
     final String collection;
     boolean create;
+    boolean deleteMissing;
 
     @Nullable
     Metric metric;
@@ -98,6 +99,12 @@ public final class Import {
     /** Sets whether to create the collection if it does not exist. Default: false. */
     public Import create(boolean value) {
         create = value;
+        return this;
+    }
+
+    /** Sets whether to delete, at the end, every point whose id is in no row. Only the rows' shard keys are affected. Default: false. */
+    public Import deleteMissing(boolean value) {
+        deleteMissing = value;
         return this;
     }
 

@@ -16,6 +16,7 @@ import java.nio.file.Path;
  * @param elapsedNs duration of this run
  * @param lastP99Ns p99 search latency in the last measurement window, or 0 if not measured
  * @param rejectsFile file that lists the rejected rows, if there are any
+ * @param deleted points that {@link Import#deleteMissing} removed
  */
 public record IngestResult(
         long rows,
@@ -28,7 +29,8 @@ public record IngestResult(
         long runPoints,
         long elapsedNs,
         long lastP99Ns,
-        Path rejectsFile) {
+        Path rejectsFile,
+        long deleted) {
     /** Returns the number of points that replaced one with the same id. */
     public long replaced() {
         return points - inserted;
@@ -52,6 +54,23 @@ public record IngestResult(
                 points - start.points(),
                 totalElapsedNs,
                 lastP99Ns,
-                rejectsFile);
+                rejectsFile,
+                deleted);
+    }
+
+    IngestResult withDeleted(long count) {
+        return new IngestResult(
+                rows,
+                points,
+                inserted,
+                rejected,
+                batches,
+                duplicates,
+                resumedFromRow,
+                runPoints,
+                elapsedNs,
+                lastP99Ns,
+                rejectsFile,
+                count);
     }
 }

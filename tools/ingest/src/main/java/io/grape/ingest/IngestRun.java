@@ -13,6 +13,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.Import.Resume;
 import io.grape.ingest.format.Inputs;
 import io.grape.ingest.format.RowReader;
+import io.grape.mapping.Ids;
 import io.grape.mapping.Suggestions;
 import io.grape.mapping.VectorField;
 import io.grape.model.Vector;
@@ -109,6 +110,13 @@ record IngestRun(ClientConfig config, Inputs inputs, Import request, IngestSetti
                         destination.collection(),
                         failure -> progress.onNote("A vector keeps its recorded model: " + failure.getMessage()));
             }
+            if (request.deleteMissing) {
+                try (GrapeClient client = GrapeClient.connect(config);
+                        RowReader rows = inputs.open(destination.firstIds())) {
+                    result = result.withDeleted(
+                            MissingPoints.delete(client.collection(destination.collection()), rows, progress));
+                }
+            }
             enableDeferredSettings(destination.collection(), progress);
             return result;
         }
@@ -192,8 +200,17 @@ record IngestRun(ClientConfig config, Inputs inputs, Import request, IngestSetti
         Retries.Step<IngestResult, IOException> step = () -> {
             IngestCheckpoint from = backoff.saved;
             long earlierPoints = from == null ? 0 : from.points() - start.points();
-            ProgressListener attemptProgress =
-                    (fraction, points, rejected) -> progress.onProgress(fraction, earlierPoints + points, rejected);
+            ProgressListener attemptProgress = new ProgressListener() {
+                @Override
+                public void onProgress(double fraction, long points, long rejected) {
+                    progress.onProgress(fraction, earlierPoints + points, rejected);
+                }
+
+                @Override
+                public void onNote(String message) {
+                    progress.onNote(message);
+                }
+            };
             return attempt.run(backoff.rows < 0, from, attemptProgress);
         };
         return Retries.DEFAULT.repeat(step, backoff).since(start, System.nanoTime() - startNs);
@@ -250,15 +267,17 @@ record IngestRun(ClientConfig config, Inputs inputs, Import request, IngestSetti
         ClientConfig forTexts =
                 config.toBuilder().requestTimeout(settings.stallTimeout()).build();
         try (GrapeClient client = connect(config, clientId, settings, lanes);
-                GrapeClient texts = models.isEmpty() ? null : GrapeClient.connect(forTexts)) {
+                GrapeClient texts = models.isEmpty() ? null : GrapeClient.connect(forTexts);
+                EmbeddingRecord record = openRecord(destination.collection(), progress)) {
             CollectionInfo collection = destination.collection();
+            CollectionClient target = (texts == null ? client : texts).collection(collection);
+            UnchangedTexts unchanged = new UnchangedTexts(target, record);
             IngestPlan plan = plan(
                     destination,
                     client,
                     rows -> texts == null
                             ? rows
-                            : new EmbeddingReader(
-                                    rows, texts.collection(collection).embedder(), models, settings.stallTimeout()));
+                            : new EmbeddingReader(rows, target.embedder(), models, unchanged, settings.stallTimeout()));
             String fingerprint = plan.fingerprint(collection.id(), models);
             IngestCheckpoint checkpoint =
                     resumable == null ? IngestCheckpoint.initial(fingerprint, clientId) : resumable;
@@ -269,7 +288,26 @@ record IngestRun(ClientConfig config, Inputs inputs, Import request, IngestSetti
                 checkpoint = checkpoint.withLanes(lanes, destination.positions());
             }
             checkpoint.save(settings.checkpoint());
-            return new FileIngest(client, collection, plan, settings, progress, checkpoint, lanes).run();
+            IngestResult result = new FileIngest(client, collection, plan, settings, progress, checkpoint, lanes).run();
+            if (unchanged.reused() > 0) {
+                progress.onNote("Kept " + unchanged.reused() + " vectors whose text and model are unchanged");
+            }
+            return result;
+        }
+    }
+
+    /** The record is not beside the input, so that it also serves a file of another name. */
+    private EmbeddingRecord openRecord(CollectionInfo collection, ProgressListener progress) {
+        if (request.modelByVector.values().stream().allMatch(PointCodec::isBm25)) {
+            return EmbeddingRecord.NONE;
+        }
+        try {
+            return EmbeddingRecord.open(
+                    ImportFiles.stateDirectory().resolve(Ids.hash(collection.name()) + ".embedded"));
+        } catch (IOException failure) {
+            progress.onNote(
+                    "Every import embeds all texts until XDG_STATE_HOME names a writable directory: " + failure);
+            return EmbeddingRecord.NONE;
         }
     }
 

@@ -53,10 +53,15 @@ record CsvDialect(char separator, char quote) {
         List<Long> counts = divided.stream()
                 .map(line -> line.chars().filter(c -> c == separator).count())
                 .toList();
-        return counts.stream()
+        int even = counts.stream()
                 .mapToInt(count -> Collections.frequency(counts, count))
                 .max()
                 .orElseThrow();
+        // A few damaged rows must not turn a header into a title, in favour of a character in the cells.
+        boolean startsWithTable = divided.size() > 1
+                && divided.subList(0, 2).equals(lines.subList(0, 2))
+                && Collections.frequency(counts, counts.getFirst()) == even;
+        return startsWithTable ? 2 * even : even;
     }
 
     /** TSV is often written without quoting. Every line is then a row, and a quote need not be closed. */
