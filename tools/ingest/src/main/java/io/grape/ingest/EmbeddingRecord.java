@@ -25,6 +25,9 @@ final class EmbeddingRecord implements AutoCloseable {
 
     private static final int PROJECTIONS = 3;
 
+    /** Gives random longs the variance 1. */
+    private static final double WEIGHT_SCALE = Math.sqrt(3) / Long.MAX_VALUE;
+
     private final @Nullable FileChannel channel;
 
     /** The hashes of earlier runs, in order. */
@@ -58,9 +61,11 @@ final class EmbeddingRecord implements AutoCloseable {
             double norm = Math.max(CopyCheck.norm(vector), Double.MIN_NORMAL);
             double[] sums = new double[PROJECTIONS];
             for (int i = 0; i < vector.length; i++) {
-                long signs = RowHash.mix(i + 1L);
                 for (int j = 0; j < PROJECTIONS; j++) {
-                    sums[j] += (1 - 2 * (signs >>> j & 1)) * vector[i] / norm;
+                    // With weights of plus or minus 1, vectors with few distinct components would often have the same
+                    // sums.
+                    double weight = RowHash.mix((long) PROJECTIONS * i + j + 1) * WEIGHT_SCALE;
+                    sums[j] += weight * vector[i] / norm;
                 }
             }
             return sums;
