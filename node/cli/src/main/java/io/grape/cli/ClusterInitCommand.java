@@ -1,8 +1,10 @@
 package io.grape.cli;
 
+import io.grape.cluster.recovery.ClusterRecovery.Origin;
 import io.grape.codecs.Role;
 import io.grape.common.PrivateFiles;
 import io.grape.common.security.Principal;
+import io.grape.node.DataDirectory;
 import io.grape.node.config.ConfigPrinter;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
@@ -77,6 +79,12 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
                     + "or data if the nodes share a machine")
     private @Nullable String dataArgument;
 
+    @Option(
+            names = "--existing",
+            paramLabel = "DIR",
+            description = "Data directory of a single node on this machine, for which to write the files instead")
+    private @Nullable Path existing;
+
     @Option(names = "--port", paramLabel = "PORT", description = "UDP port. Default: ${DEFAULT-VALUE}")
     private int port = NodeConfig.DEFAULT_PORT;
 
@@ -137,16 +145,41 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
         List<Host> hosts = hostArguments.stream().map(Host::parse).toList();
         validate(hosts);
         boolean sharesMachine = hosts.size() > 1 && hosts.stream().allMatch(Host::isLoopback);
-        Path data = dataDirectory(sharesMachine);
+        OptionRules.of(spec)
+                .excludes("--existing", "--data")
+                .noEffectIf(hosts.size() > 1, "with several hosts", "--existing");
+        Origin origin = existing == null ? null : origin(existing);
+        Path data = existing == null
+                ? dataDirectory(sharesMachine)
+                : existing.toAbsolutePath().normalize();
         PrivateFiles.restrict(PrivateFiles.createDirectories(directory), err()::println);
         try {
-            write(hosts, data, sharesMachine);
+            write(hosts, data, sharesMachine, origin);
         } catch (IOException | RuntimeException ex) {
             try (Stream<Path> written = Files.list(directory)) {
                 written.forEach(file -> IoUtil.delete(file.toFile(), true));
             }
             throw ex;
         }
+        if (origin == null) {
+            printInstructions(hosts, data, sharesMachine);
+        } else {
+            out().println("Stop the node, and from now on start it with:");
+            out().println("  grape serve --config "
+                    + directory.resolve(hosts.getFirst().name(), "grape.yaml"));
+            out().println("REST is then at https://" + hosts.getFirst().withPort(httpPort) + ". Clients need "
+                    + directory.resolve("ca.pem") + " and the key in " + directory.resolve("admin.key") + ".");
+        }
+        return ExitCode.OK;
+    }
+
+    private static Origin origin(Path data) {
+        return DataDirectory.origin(data)
+                .orElseThrow(() -> new ArgumentException(
+                        "--existing: no node has run in " + data + "; give its data directory, such as grape-data"));
+    }
+
+    private void printInstructions(List<Host> hosts, Path data, boolean sharesMachine) {
         String instructions = String.format(
                 Locale.ROOT,
                 """
@@ -169,7 +202,6 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
             hosts.forEach(
                     host -> out().println("  grape serve --config " + directory.resolve(host.name(), "grape.yaml")));
         }
-        return ExitCode.OK;
     }
 
     private Path dataDirectory(boolean sharesMachine) {
@@ -293,7 +325,7 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
         }
     }
 
-    private void write(List<Host> hosts, Path data, boolean sharesMachine) throws IOException {
+    private void write(List<Host> hosts, Path data, boolean sharesMachine, @Nullable Origin origin) throws IOException {
         ApiKey.Generated admin = ApiKey.generate("admin", Role.ADMIN, Principal.UNSCOPED, new SecureRandom());
         PrivateFiles.replace(directory.resolve("admin.key"), admin.token() + "\n");
         SigningSecret secret = acceptsTokens ? SigningSecret.generate(new SecureRandom()) : null;
@@ -312,20 +344,24 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
             Files.move(Objects.requireNonNull(tls.certificate()), node.resolve("node.pem"));
             Files.move(Objects.requireNonNull(tls.key()), node.resolve("node.key"));
             KeyFile.write(node.resolve("keys.yaml"), List.of(admin.key()), secret);
-            Files.writeString(node.resolve("grape.service"), unit(data));
-            Path file =
-                    Files.writeString(node.resolve("grape.yaml"), configuration(hosts, nodeId, data, sharesMachine));
+            if (origin == null) {
+                Files.writeString(node.resolve("grape.service"), unit(data));
+            }
+            Path file = Files.writeString(
+                    node.resolve("grape.yaml"), configuration(hosts, nodeId, data, sharesMachine, origin));
             // Reports now what the node would reject.
             NodeConfigFile.load(file, Map.of());
         }
     }
 
-    private String configuration(List<Host> hosts, int nodeId, Path data, boolean sharesMachine) {
+    private String configuration(
+            List<Host> hosts, int position, Path data, boolean sharesMachine, @Nullable Origin origin) {
+        int firstId = origin == null ? 1 : origin.nodeId();
         String members = IntStream.range(0, hosts.size())
                 .mapToObj(i -> "    - {id: %s, endpoint: \"%s\"}"
-                        .formatted(i + 1, hosts.get(i).withPort(port)))
+                        .formatted(firstId + i, hosts.get(i).withPort(port)))
                 .collect(Collectors.joining("\n"));
-        Host host = hosts.get(nodeId - 1);
+        Host host = hosts.get(position - 1);
         // A machine may resolve its own name to loopback, as Debian does, or to the address of a NAT gateway.
         boolean bindsAll = !host.isAddress() && !host.name().equals("localhost") && !sharesMachine;
         return """
@@ -333,7 +369,7 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
                 node:
                   id: %s
                 cluster:
-                  initial-groups: 1
+                  initial-groups: %s
                   members:
                 %s
                 data:
@@ -349,7 +385,8 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
                 security:
                   keys-file: keys.yaml
                 """.formatted(
-                        nodeId,
+                        firstId + position - 1,
+                        origin == null ? "1" : origin.initialGroups() + "\n  shards: " + origin.shards(),
                         members,
                         ConfigPrinter.formatValue(data.toString()),
                         bindsAll ? "aeron:\n  bind: \"0.0.0.0:" + port + "\"\n" : "",

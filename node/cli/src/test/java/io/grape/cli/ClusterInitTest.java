@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.raft.core.BootstrapPolicy;
 import io.grape.server.security.KeyFile;
+import io.grape.transport.FreePorts;
 import io.grape.transport.tls.TlsContext;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -161,6 +163,38 @@ class ClusterInitTest {
     void invalidArgumentsLeaveNoFiles(String arguments) {
         assertThat(init("--hosts " + arguments)).isIn(ExitCode.USAGE, ExitCode.FAULT, ExitCode.CONFIGURATION);
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    @Tag("extended")
+    void existingNodeKeepsItsDataAndThenNeedsTheKey(@TempDir Path laptop) throws IOException {
+        Path data = laptop.resolve("my data");
+        List<Integer> ports = FreePorts.find(4);
+        var writer = new PrintWriter(output, true);
+        Map<String, String> settings = Map.of("GRAPE_JOURNAL_SEGMENT_MIB", "16");
+        try (var _ = ServedNode.launch(
+                NodeConfigFile.single(data, ports.getFirst(), settings), BootstrapPolicy.ALL_MEMBERS)) {
+            String create = "collection create -c kept --dimension 2 --metric dot -e localhost:" + ports.getFirst();
+            assertThat(GrapeCli.run(writer, writer, create.split(" ")))
+                    .as("%s", output)
+                    .isZero();
+        }
+        String init = "cluster,init,%s,--hosts,127.0.0.1,--existing,%s,--port,%s,--http-port,%s,--grpc-port,%s"
+                .formatted(directory, data, ports.get(1), ports.get(2), ports.get(3));
+        assertThat(GrapeCli.run(writer, writer, init.split(",")))
+                .as("%s", output)
+                .isZero();
+
+        NodeConfig secured = NodeConfigFile.load(directory.resolve("127.0.0.1", "grape.yaml"), settings);
+        try (var _ = ServedNode.launch(secured, BootstrapPolicy.ALL_MEMBERS)) {
+            String count = "collection count -c kept -e 127.0.0.1:" + ports.get(1) + " --tls-ca "
+                    + directory.resolve("ca.pem");
+            assertThat(GrapeCli.run(writer, writer, count.split(" "))).isEqualTo(ExitCode.REJECTED);
+            count += " --api-key-file " + directory.resolve("admin.key");
+            assertThat(GrapeCli.run(writer, writer, count.split(" ")))
+                    .as("%s", output)
+                    .isZero();
+        }
     }
 
     /** Each host has its own loopback address and directory, and a hosts file replaces DNS. */
