@@ -70,6 +70,17 @@
                         <artifactId>maven-assembly-plugin</artifactId>
                         <executions>
                             <execution>
+                                <id>stemmers</id>
+                                <phase>prepare-package</phase>
+                                <goals><goal>single</goal></goals>
+                                <configuration>
+                                    <descriptors><descriptor>src/assembly/stemmers.xml</descriptor></descriptors>
+                                    <finalName>snowball</finalName>
+                                    <outputDirectory>${project.build.directory}/stemmers</outputDirectory>
+                                    <attach>false</attach>
+                                </configuration>
+                            </execution>
+                            <execution>
                                 <phase>package</phase>
                                 <goals><goal>single</goal></goals>
                                 <configuration>

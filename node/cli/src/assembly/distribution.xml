@@ -31,6 +31,11 @@
             <outputDirectory/>
             <fileMode>0644</fileMode>
         </fileSet>
+        <fileSet>
+            <directory>${project.build.directory}/stemmers</directory>
+            <outputDirectory>lib</outputDirectory>
+            <fileMode>0644</fileMode>
+        </fileSet>
     </fileSets>
     <dependencySets>
         <dependencySet>
@@ -43,6 +48,8 @@
                 <exclude>com.google.errorprone:error_prone_annotations</exclude>
                 <exclude>com.google.j2objc:j2objc-annotations</exclude>
                 <exclude>org.codehaus.mojo:animal-sniffer-annotations</exclude>
+                <!-- See stemmers.xml. -->
+                <exclude>org.apache.opennlp:opennlp-tools</exclude>
                 <!-- Empty jars. -->
                 <exclude>com.google.guava:listenablefuture</exclude>
                 <exclude>io.grpc:grpc-context</exclude>
