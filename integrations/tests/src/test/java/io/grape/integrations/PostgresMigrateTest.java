@@ -176,6 +176,7 @@ class PostgresMigrateTest {
                 CREATE TABLE a_without_key (v vector(2));
                 CREATE TABLE b_with_key (id int PRIMARY KEY, v vector(2));
                 INSERT INTO b_with_key VALUES (1, '[0.6,0.8]');
+                CREATE TABLE "a/b" AS SELECT * FROM b_with_key;
                 CREATE SCHEMA shop;
                 CREATE DOMAIN shop.embedding AS halfvec(2);
                 CREATE TABLE shop.domains AS SELECT id, v::shop.embedding FROM b_with_key;
@@ -185,7 +186,7 @@ class PostgresMigrateTest {
                 """);
 
         assertThat(migrate(ExitCode.CHECK_FAILED))
-                .contains("--id-column", "Verified 'b_with_key'", "not copied: a_without_key, shop.tokens")
+                .contains("--id-column", "Verified 'b_with_key'", "--as", "not copied: a/b, a_without_key, shop.tokens")
                 .contains("Verified 'shop.domains'", "Skipped 'shop.floats'", "Skipped 'shop.cached'")
                 .doesNotContain("pg_");
     }

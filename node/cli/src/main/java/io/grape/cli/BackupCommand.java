@@ -210,6 +210,10 @@ final class BackupCommand extends BaseCommand implements Runnable {
                         .expiry(!omitsExpiry)
                         .listener(new Warnings(err()))
                         .run(client);
+                ModelCheck.run(
+                        client,
+                        newName == null ? info.collections().keySet() : List.of(newName),
+                        new Warnings(err())::onWarning);
             }
             printer.print(
                     () -> Trees.object().put("id", info.id()).set("collections", collectionsJson(info)),

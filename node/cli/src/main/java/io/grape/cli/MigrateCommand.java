@@ -11,8 +11,10 @@ import io.grape.ingest.remote.PostgresSource;
 import io.grape.ingest.remote.QdrantSource;
 import io.grape.ingest.remote.RemoteCollection;
 import io.grape.ingest.remote.RemoteSource;
+import io.grape.model.ModelException;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.Names;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -177,6 +179,7 @@ final class MigrateCommand extends ClientCommand {
     private @Nullable RemoteCollection open(RemoteSource remote, String name) {
         err().println("Reading '" + name + "'");
         try {
+            requireValid(newName == null ? name : newName);
             return remote.open(name);
         } catch (GrapeException failure) {
             if (!names.isEmpty() || failure.code() == ErrorCode.IO_FAILURE) {
@@ -184,6 +187,14 @@ final class MigrateCommand extends ClientCommand {
             }
             err().println("  Skipped: " + failure.getMessage());
             return null;
+        }
+    }
+
+    private static void requireValid(String collection) {
+        try {
+            Names.checkCollection(collection);
+        } catch (ModelException invalid) {
+            throw ModelException.badRequest(invalid.getMessage() + "; copy it alone, and give a valid name with --as");
         }
     }
 

@@ -42,8 +42,11 @@ final class RecallCommand extends PointsCommand {
     @Mixin
     private final FilterOptions filter = new FilterOptions();
 
-    @Option(names = "--using", paramLabel = "VECTOR", description = "Dense vector to search. Default: the unnamed one")
-    private String using = Vector.DEFAULT_NAME;
+    @Option(
+            names = "--using",
+            paramLabel = "VECTOR",
+            description = "Dense vector to search. Default: the unnamed one, or the only one")
+    private @Nullable String vectorName;
 
     @Option(names = "-k", defaultValue = "10", description = "Results per search. Default: ${DEFAULT-VALUE}")
     private int k;
@@ -90,6 +93,9 @@ final class RecallCommand extends PointsCommand {
                 queries == null ? List.of() : JsonArguments.many("queries", queries, PointCodec::decodeVector);
         try (GrapeClient client = options.connect()) {
             CollectionClient collection = shardKeys.select(client.fixedCollection(name));
+            String using = vectorName != null
+                    ? vectorName
+                    : VectorSpecs.usualDense(collection.info().schema());
             if (collection.info().schema().column(using).spec().kind() != VectorSpec.Kind.DENSE) {
                 throw new ArgumentException("vector '" + using
                         + "' is not dense; choose another with --using. Sparse searches are always exact,"

@@ -54,7 +54,7 @@ final class SearchCommand extends ReadCommand {
             names = "--using",
             paramLabel = "NAME",
             description = "Named vector to search, or for --text a field whose text index has scoring. "
-                    + "Default: the unnamed vector; for --text the only vector with an embedding model, "
+                    + "Default: the unnamed or only dense vector; for --text the only vector with an embedding model, "
                     + "or else the only sparse vector, or else the only such field")
     private @Nullable String using;
 
@@ -166,9 +166,10 @@ final class SearchCommand extends ReadCommand {
     /** Returns null if {@link #queryVector} does. */
     private @Nullable QueryRequest ranking(CollectionClient collection, OptionRules rules) {
         CollectionSchema schema = collection.info().schema();
-        String source = using != null || target.text == null
-                ? Objects.requireNonNullElse(using, Vector.DEFAULT_NAME)
-                : textSource(schema);
+        String source = using;
+        if (source == null) {
+            source = target.text == null ? VectorSpecs.usualDense(schema) : textSource(schema);
+        }
         if (target.text != null
                 && schema.findColumn(source) == null
                 && !scoringFields(schema).isEmpty()) {

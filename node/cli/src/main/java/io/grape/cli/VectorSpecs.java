@@ -1,8 +1,12 @@
 package io.grape.cli;
 
+import io.grape.model.Vector;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -41,5 +45,16 @@ final class VectorSpecs {
             case MULTI -> dense + ":multi";
             case SPARSE -> spec.idf() ? "bm25" : "sparse";
         };
+    }
+
+    /** Returns the vector that a search uses unless it names one: the unnamed one, or else the only dense one. */
+    static String usualDense(CollectionSchema schema) {
+        List<String> dense = schema.columns().stream()
+                .filter(column -> column.spec().kind() == VectorSpec.Kind.DENSE)
+                .map(VectorColumn::name)
+                .toList();
+        return dense.size() == 1 && schema.findColumn(Vector.DEFAULT_NAME) == null
+                ? dense.getFirst()
+                : Vector.DEFAULT_NAME;
     }
 }

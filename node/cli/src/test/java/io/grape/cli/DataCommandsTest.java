@@ -227,7 +227,8 @@ class DataCommandsTest {
         assertThat(run("search -c random --id 0")).contains("ef=200");
         run("collection create -c bytes --vector v=2:euclidean:uint8");
         run("upsert -c bytes {'id':1,'vector':{'v':[0,255]}}{'id':2,'vector':{'v':[255,0]}}{'id':3}");
-        assertThat(run("collection recall -c bytes --using v")).contains("over 2 queries");
+        assertThat(run("collection recall -c bytes")).contains("over 2 queries");
+        assertThat(run("search -c bytes --id 1")).contains("2 hits");
         assertThat(run("collection recall -c films --queries [[0,1],[2,2]]"))
                 .contains("over 2 queries", "every search exactly");
     }

@@ -246,6 +246,19 @@ class TextCommandsTest {
     }
 
     @Test
+    void restoreWarnsOfAModelThatTheClusterLacks() {
+        run(
+                true,
+                "collection create -c foreign --schema {'vectors':{'size':2,'distance':'Dot','embedding_model':'e5'}}");
+        Path backup = directory.resolve("backup");
+        run(true, "backup create " + backup);
+
+        assertThat(run(true, "backup restore " + backup + " -c foreign --as restored"))
+                .contains("Warning: collection 'restored' cannot be searched by text", "e5", "embedding.models");
+        assertThat(run(false, "collection alias foreign=restored")).contains("rename that collection");
+    }
+
+    @Test
     void importStopsIfTheEndpointRefusesEveryText() throws IOException {
         Path file = Files.writeString(directory.resolve("refused.csv"), "text\nx\ny\n");
         run(true, "collection create -c refused --dimension 2 --metric dot");

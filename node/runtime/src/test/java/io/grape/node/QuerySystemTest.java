@@ -433,7 +433,7 @@ class QuerySystemTest {
                 .isEqualTo(ErrorDetails.about("77").withValues(4, 0));
         assertThat(detailsOf(() -> client.createNewCollection("small", SCHEMA)))
                 .isEqualTo(ErrorDetails.of(ErrorReason.NAME_IS_COLLECTION, "small")
-                        .withHint("choose another name or drop that collection"));
+                        .withHint("choose another name or rename that collection"));
     }
 
     private static ErrorDetails detailsOf(Runnable call) {

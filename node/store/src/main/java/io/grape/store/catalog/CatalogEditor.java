@@ -456,7 +456,7 @@ public final class CatalogEditor {
         if (owner != null) {
             boolean isAlias = !owner.name().equals(name);
             String hint = "choose another name or "
-                    + (isAlias ? "delete that alias of '" + owner.name() + "'" : "drop that collection");
+                    + (isAlias ? "delete that alias of '" + owner.name() + "'" : "rename that collection");
             var details = ErrorDetails.of(isAlias ? ErrorReason.NAME_IS_ALIAS : ErrorReason.NAME_IS_COLLECTION, name);
             // With a hint, the gateway replaces the rest of the message by Qdrant's phrase for a failed creation.
             throw new GrapeException(
