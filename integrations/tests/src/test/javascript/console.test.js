@@ -378,6 +378,97 @@ test('searches by text and shows the fields of a payload', async () => {
   }
 });
 
+test('searches by text within the filters of the page and the editor', async () => {
+  await enter('Filter', 'source.page > 1');
+  await see('1–2 of 2 points');
+  await page.getByLabel('Query as JSON').fill('{"filter": {"must": [{"key": "source.page", "range": {"lt": 3}}]}}');
+  await page.getByLabel('Search by', { exact: true }).selectOption('Meaning: meaning');
+  await enter('Text to search for', 'aaa');
+  await see('1 hit', card('Query'));
+  deepEqual(await firstColumn('Query'), ['1']);
+  await enter('Filter', '');
+  await see('1–3 of 3 points');
+  await enter('Text to search for', 'aaa');
+  await see('2 hits', card('Query'));
+});
+
+test('blames a model that does not answer', async () => {
+  await enter('Text to search for', 'hang');
+  await see(/Timeout.*vowels/, page.getByRole('alert'));
+});
+
+test('offers keyword search once there is a text index', async () => {
+  await button('Create index').click();
+  await dialog('New payload index').getByLabel('Field').fill('text');
+  await dialog('New payload index').getByLabel('Type').selectOption('text');
+  await screenshot('new text index');
+  await answer('New payload index', 'Create');
+  await page.getByLabel('Search by', { exact: true }).selectOption('Keywords in text');
+  await enter('Text to search for', 'papaya');
+  await see('1 hit', card('Query'));
+});
+
+test('follows another client, shows values as they are, and keeps the filter on Back', async () => {
+  const long = `${'x'.repeat(318)}👨‍👩‍👧`;
+  await send('PUT', '/collections/notes/points', `{"points": [{"id": 9, "vector": {}, "payload": {"a": "b   c", "float": 1.0, "long": "${long}"}}]}`);
+  await send('PUT', '/collections/notes/index', '{"field_name": "a", "field_schema": {"type": "text", "scoring": true}}');
+  await see('1–4 of 4 points');
+  await page.getByLabel('Search by', { exact: true }).selectOption('Keywords in a');
+  await button('Drop index a').waitFor();
+  deepEqual(await card('Points').locator('dl').last().locator('dd').allInnerTexts(), ['b   c', '1.0', `${'x'.repeat(318)}…`]);
+  await enter('Filter', 'float > 0');
+  await see('1–1 of 1 point');
+  await open('Cluster');
+  await page.goBack();
+  await see('1–1 of 1 point');
+  await openPoint(9);
+  await point.getByLabel('Payload').fill('{"b": {"a": "}"}, "a": 1, "\\u0061": 2}');
+  await button('Save').click();
+  await see('is repeated', point);
+  await answer(/^Point/, 'Cancel');
+});
+
+test('rounds the ranges of a legend, and tells long values apart', async () => {
+  const texts = ['1', '2'].map((end) => `https://example.org/a/long/common/path/${end}`);
+  const legends = await page.evaluate(async (samples) => {
+    const { colourScale } = await import('/dashboard/colours.js');
+    return samples.map((values) => colourScale(values).legend.map(([, label]) => label));
+  }, [Array.from({ length: 10 }, (_, n) => n / 7), texts]);
+  equal(legends[0][0], '0 to 0.143');
+  deepEqual(legends[1].map((label) => label.slice(-3)), ['/1"', '/2"']);
+});
+
+test('restores through an alias, and lists the snapshots of a dropped collection', async () => {
+  await send('POST', '/collections/aliases', '{"actions": [{"create_alias": {"collection_name": "notes", "alias_name": "current"}}]}');
+  const { name } = await result('POST', '/collections/notes/snapshots');
+  await page.goto(`${url}/dashboard#/snapshots?name=current`);
+  await button(`Restore ${name}`).click();
+  await see('Later indexes are removed');
+  await button('Restore', dialog('Restore')).click();
+  await page.getByRole('progressbar', { name: 'Restore' }).waitFor();
+  await screenshot('restore in progress');
+  await see('Restored "current"');
+  await send('DELETE', '/collections/notes');
+  await open('notes (dropped)');
+  await button(`Restore ${name}`).waitFor();
+  await useKey(writeKey);
+  await see(/Forbidden/, page.getByRole('alert'));
+  equal(await button('Create snapshot').isDisabled(), true);
+  await useKey(adminKey);
+});
+
+test('explains the partial collection of an interrupted restore', async () => {
+  await page.route('**/grape/v1/collections', async (route) => {
+    const json = await (await route.fetch()).json();
+    json.result.push({ ...json.result[0], name: '_restoring-0123456789abcdef' });
+    await route.fulfill({ json });
+  });
+  await open('Collections');
+  await see('it was interrupted');
+  await screenshot('partial collection');
+  await page.unrouteAll({ behavior: 'wait' });
+});
+
 test('creates, downloads, restores and deletes snapshots', async () => {
   const count = async (collection) => (await result('POST', `/collections/${encodeURIComponent(collection)}/points/count`, '{}')).count;
   await open('Snapshots');

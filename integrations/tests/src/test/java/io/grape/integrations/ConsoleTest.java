@@ -27,15 +27,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Prepares a cluster for {@code console.test.js}, which operates the console in headless Chromium. */
 class ConsoleTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final AtomicInteger UNANSWERED_CALLS = new AtomicInteger();
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
@@ -50,7 +53,7 @@ class ConsoleTest {
         model.createContext("/embeddings", ConsoleTest::countVowels);
         model.start();
         String models =
-                "[{name: vowels, url: 'http://127.0.0.1:" + model.getAddress().getPort() + "'}]";
+                "[{name: vowels, url: 'http://127.0.0.1:" + model.getAddress().getPort() + "', timeout-s: 2}]";
         List<String> program =
                 new ArrayList<>(List.of("env", "GRAPE_SECURITY_KEYS_FILE=" + keys, "GRAPE_EMBEDDING_MODELS=" + models));
         String home = "-Dgrape.home=" + Path.of("../..").toAbsolutePath();
@@ -78,16 +81,21 @@ class ConsoleTest {
 
             assertThat(Programs.node(environment, "src/test/javascript/console.test.js"))
                     .containsPattern("pass [1-9]");
+            assertThat(UNANSWERED_CALLS).hasValue(1);
         } finally {
             model.stop(0);
         }
     }
 
-    /** An embedding model whose two dimensions count the letters a and o. */
+    /** An embedding model whose two dimensions count the letters a and o. It never answers the text "hang". */
     private static void countVowels(HttpExchange exchange) throws IOException {
-        byte[] body = Trees.fromJson(exchange.getRequestBody().readAllBytes())
-                .path("input")
-                .valueStream()
+        JsonNode texts =
+                Trees.fromJson(exchange.getRequestBody().readAllBytes()).path("input");
+        if (texts.path(0).asString().equals("hang")) {
+            UNANSWERED_CALLS.incrementAndGet();
+            return;
+        }
+        byte[] body = texts.valueStream()
                 .map(text -> "{\"embedding\": [%d, %d]}"
                         .formatted(
                                 text.asString().replaceAll("[^a]", "").length(),

@@ -2,7 +2,10 @@ package io.grape.gateway.admin;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.collection.QueryResult;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.Role;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import io.grape.gateway.core.Access;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.CollectionCall;
@@ -19,7 +22,9 @@ import io.grape.model.json.ResultCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.json.UpdateRequests;
 import io.grape.model.query.QueryRequest;
+import io.grape.model.schema.Names;
 import io.grape.model.where.WhereParser;
+import java.io.File;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,7 +144,19 @@ public record AdminRoutes(Host host) {
                 call.operations().client().undropCollection(name, newName).info());
     }
 
+    /** A browser repeats a request that gets 408 on each of its open connections, before the console learns of it. */
     private static JsonNode explain(Call call) {
+        try {
+            return runExplained(call);
+        } catch (GrapeException failure) {
+            if (failure.code() != ErrorCode.TIMED_OUT) {
+                throw failure;
+            }
+            throw new ApiException(504, "Timeout: " + failure.getMessage());
+        }
+    }
+
+    private static JsonNode runExplained(Call call) {
         QueryParameters.rejectRestrictions(call, List.of());
         CollectionCall target = new CollectionCall(call::operations, call::permit) {
             @Override
@@ -181,7 +198,23 @@ public record AdminRoutes(Host host) {
         return Trees.object()
                 .put("snapshots_url", call.caller().role() == Role.ADMIN ? snapshots : "")
                 .put("role", call.caller().role().name().toLowerCase(Locale.ROOT))
-                .put("scoped", call.caller().isScoped());
+                .put("scoped", call.caller().isScoped())
+                .put("token", call.caller().token() != null)
+                .set("snapshot_collections", Trees.array(collectionsWithSnapshots(call.caller()), Trees::scalar));
+    }
+
+    /** Leaves out the names that cannot be those of a folder. */
+    private List<String> collectionsWithSnapshots(Principal caller) {
+        File[] folders = host.snapshotDirectory().toFile().listFiles();
+        if (folders == null || caller.role() != Role.ADMIN || caller.isScoped()) {
+            return List.of();
+        }
+        return Stream.of(folders)
+                .filter(folder -> Objects.requireNonNullElse(folder.list(), new String[0]).length > 0)
+                .map(File::getName)
+                .filter(name -> Names.snapshotFolder(name).equals(name))
+                .sorted()
+                .toList();
     }
 
     private Reply sample() {

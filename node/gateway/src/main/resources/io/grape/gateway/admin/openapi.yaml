@@ -235,7 +235,7 @@ paths:
             application/json:
               schema:
                 allOf: [{$ref: '#/components/schemas/Success'}]
-                properties: {result: {type: object, properties: {role: {type: string, enum: [read, backup, write, admin]}, scoped: {type: boolean}, snapshots_url: {type: string, description: For an administrator; followed by COLLECTION/NAME it is the location of a snapshot}}}}
+                properties: {result: {type: object, properties: {role: {type: string, enum: [read, backup, write, admin]}, scoped: {type: boolean}, token: {type: boolean}, snapshot_collections: {type: array, items: {type: string}, description: For an unscoped administrator; the plain names of which this node has snapshots}, snapshots_url: {type: string, description: For an administrator; followed by COLLECTION/NAME it is the location of a snapshot}}}}
         default: {$ref: '#/components/responses/Failure'}
   /grape/v1/sample:
     get:

@@ -43,7 +43,7 @@ export async function exchange(method, path, body, signal) {
     signal,
   }).catch((cause) => {
     const message = cause.name === 'TimeoutError'
-      ? 'The node did not respond in time. Check that the cluster has a quorum.'
+      ? `The node did not respond in time. Check ${method === 'GET' ? 'that the cluster has a quorum' : 'the Cluster page, and any embedding model that the request uses'}.`
       : `Cannot reach the node at ${location.host}. Check that it is running, or open the console of another node.`;
     throw new Error(message, { cause });
   });
@@ -76,3 +76,9 @@ export async function fetchText(method, path, body, signal) {
 export const send = async (method, path, body, signal) => parse(await fetchText(method, path, body, signal)).result;
 export const get = (path, signal) => send('GET', path, undefined, signal);
 export const post = (path, body, signal) => send('POST', path, body, signal);
+
+/** Like post, but the numbers in the result's points keep their spelling. */
+export async function postForPoints(path, body, signal) {
+  const text = await fetchText('POST', path, body, signal);
+  return { ...parse(text).result, points: parseVerbatim(text).result.points };
+}

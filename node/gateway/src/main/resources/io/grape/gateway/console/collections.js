@@ -8,8 +8,10 @@ import { queryEditor } from './query.js';
 import { hasRole, refreshRole } from './roles.js';
 import { sampleButton } from './sample.js';
 import { createCollectionButton, createIndexButton, dropCollectionButton, dropIndexButton, undropButton } from './schema.js';
-import { snapshotsLink } from './snapshots.js';
+import { isPartial, snapshotsLink } from './snapshots.js';
 import { badge, card, empty, fill, h, heading, live, loading, muted, patch, progress, stats, table } from './ui.js';
+
+const PARTIAL = 'A restore or copy is filling this collection. If its points stop growing, it was interrupted: drop it, or repeat the command.';
 
 const collectionLink = (name) => `#/collections?${new URLSearchParams({ name })}`;
 
@@ -31,7 +33,7 @@ function vectorBadge({ name, kind, dimension, metric }) {
 
 function collectionTable(collections) {
   return table(collections,
-    ['Name', ({ name }) => h('a', { href: collectionLink(name) }, name)],
+    ['Name', ({ name }) => [h('a', { href: collectionLink(name) }, name), isPartial(name) && h('div.muted.wide', {}, PARTIAL)]],
     ['Aliases', ({ aliases }) => aliases.join(', ') || '–'],
     ['Vectors', ({ vectors }) => vectors.map(vectorBadge)],
     ['Indexing', indexing],
@@ -83,7 +85,7 @@ function schema({ vectors, indexes: explicit, automatic_indexes: automatic }, cr
       ['Dimensions', (vector) => (vector.kind === 'sparse' ? '–' : count(vector.dimension)), 'number'])),
     card('Payload indexes', indexes.length === 0 ? empty('None yet. Filters scan the payloads.') : table(indexes,
       ['Path', (index) => h('code', {}, index.path)],
-      ['Type', (index) => index.type],
+      ['Type', (index) => (index.scoring ? `${index.type}, ranked` : index.type)],
       ['Action', (index) => index.type !== 'automatic' && dropButton(index.path), 'number']), createButton));
 }
 
@@ -103,14 +105,24 @@ function measuredRecall({ target, measured }) {
     ['Audits', ({ audits }) => count(audits), 'number']));
 }
 
-/** `allowed` lowers a number of points to what strict mode lets one request return. */
+/** Returns the cards, and a function that takes the collection's current state. `allowed` lowers a number of points to what strict mode lets one request return. */
 function pointTools(path, collection, allowed, signal) {
   const open = pointOpener(path, () => tools.forEach((tool) => tool.reload()), signal);
-  const editor = queryEditor(path, collection, { open, allowed }, signal);
+  const editor = queryEditor(path, collection, { open, allowed, selection: () => browser.selection() }, signal);
   const browser = pointBrowser(path, { open, allowed, findSimilar: editor.findSimilar, onSelected: () => plot.reload() }, signal);
   const plot = vectorPlot(path, collection.vectors, { open, allowed, selection: browser.selection }, signal);
   const tools = [browser, plot, editor];
-  return tools.map((tool) => tool.element);
+  let points = collection.points;
+
+  function update(current) {
+    editor.update(current);
+    if (current.points !== points) {
+      points = current.points;
+      browser.refresh();
+    }
+  }
+
+  return { elements: tools.map((tool) => tool.element), update };
 }
 
 export function collectionPage(name, signal) {
@@ -119,6 +131,8 @@ export function collectionPage(name, signal) {
   const onAltered = () => signal.aborted || refresh();
   const allowed = (limit) => Math.min(limit, toNumber(collection.strict_mode.max_query_limit ?? limit));
   let collection;
+  let cards;
+  let cardsLayout;
 
   async function refresh() {
     await refreshRole(signal);
@@ -137,9 +151,14 @@ export function collectionPage(name, signal) {
       measuredRecall(collection.recall),
       strictLimits(collection.strict_mode),
       schema(collection, createIndexButton(path, () => collection.indexes, onAltered), (field) => dropIndexButton(path, field, onAltered)));
-    if (!tools.hasChildNodes()) {
-      fill(tools, pointTools(path, collection, allowed, signal));
+    // An alias may have been switched, or a vector added.
+    const layout = JSON.stringify([collection.name, collection.vectors.map((vector) => [vector.name, vector.kind, vector.metric])]);
+    if (layout !== cardsLayout) {
+      cardsLayout = layout;
+      cards = pointTools(path, collection, allowed, signal);
+      fill(tools, cards.elements);
     }
+    cards.update(collection);
   }
 
   return [

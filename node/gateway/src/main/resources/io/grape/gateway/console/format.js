@@ -12,7 +12,10 @@ export const vectorName = (name) => name || '(default)';
 export const nodeName = (id) => (id < 0 ? 'None' : `Node ${id}`);
 export const groupName = (id) => (id === 0 ? 'Metadata' : `Group ${id}`);
 export const sum = (items, valueOf) => items.reduce((total, item) => total + valueOf(item), 0);
-export const abbreviate = (text, maxChars) => (text.length > maxChars ? `${text.slice(0, maxChars)}…` : text);
+
+/** Cuts between the characters that a reader sees, so that an emoji stays whole. */
+export const cutBefore = (text, index) => new Intl.Segmenter().segment(text).containing(index)?.index ?? text.length;
+export const abbreviate = (text, maxChars) => (text.length > maxChars ? `${text.slice(0, cutBefore(text, maxChars))}…` : text);
 
 /** Rounds a large number whose digits the parser kept, and returns any other value unchanged. */
 export const toNumber = (value) => (JSON.isRawJSON?.(value) ? Number(value.rawJSON) : value);

@@ -5,9 +5,27 @@ import { pointId } from './format.js';
 import { hasRole, requires } from './roles.js';
 import { failure, field, h } from './ui.js';
 
+/** A parser would keep only the last value of a repeated key. */
+function rejectRepeatedKeys(text) {
+  const objects = [];
+  for (const [token, string, colon] of text.matchAll(/[{}]|("(?:[^"\\]|\\.)*")(\s*:)?/g)) {
+    if (token === '{') {
+      objects.push(new Set());
+    } else if (token === '}') {
+      objects.pop();
+    } else if (colon && objects.at(-1).has(JSON.parse(string))) {
+      throw new Error(`the key ${string} is repeated. Remove one.`);
+    } else if (colon) {
+      objects.at(-1).add(JSON.parse(string));
+    }
+  }
+}
+
 function parseField(name, text) {
   try {
-    return parseVerbatim(text);
+    const value = parseVerbatim(text);
+    rejectRepeatedKeys(text);
+    return value;
   } catch (cause) {
     throw new Error(`The ${name} is not valid JSON: ${cause.message}`, { cause });
   }

@@ -1,5 +1,5 @@
 // Browsing the points of a collection.
-import { post } from './api.js';
+import { post, postForPoints } from './api.js';
 import { count, plural, pointId } from './format.js';
 import { payloadView } from './payload.js';
 import { card, empty, form, h, loading, presenter, table } from './ui.js';
@@ -34,21 +34,23 @@ export function pointBrowser(path, { open, allowed, findSimilar, onSelected }, p
   const where = h('input', { ariaLabel: 'Filter', placeholder: "year >= 2020 and lang in ('en', 'fr')", spellcheck: false });
   const shardKey = h('input', { ariaLabel: 'Shard key', placeholder: 'All shard keys', spellcheck: false });
   let shown = { selection: {}, offsets: [] };
+  // The browser restores this state on Back and on a reload.
+  where.value = history.state?.where ?? '';
+  shardKey.value = history.state?.shardKey ?? '';
 
   /** `offsets` holds the first id and the number of earlier points for each page from the second to the one to show. */
   async function page(selection, total, offsets, signal) {
     const { points, next_page_offset: next } =
-      await post(`${path}/points/scroll`, { ...selection, limit: allowed(PAGE_SIZE), offset: offsets.at(-1)?.id }, signal);
+      await postForPoints(`${path}/points/scroll`, { ...selection, limit: allowed(PAGE_SIZE), offset: offsets.at(-1)?.id }, signal);
     if (points.length === 0 && offsets.length > 0) {
       return page(selection, total, offsets.slice(0, -1), signal);
     }
     shown = { selection, offsets };
+    if (!shardKey.parentNode && (selection.shard_key !== undefined || points.some((point) => 'shard_key' in point))) {
+      where.after(shardKey);
+    }
     if (points.length === 0) {
       return empty(selection.filter || selection.shard_key !== undefined ? 'No points match.' : 'This collection has no points.');
-    }
-    const spansKeys = 'shard_key' in points[0] && selection.shard_key === undefined;
-    if (spansKeys && !shardKey.parentNode) {
-      where.after(shardKey);
     }
     const button = (label, disabled, target) =>
       h('button.small', { disabled, onclick: () => present((latest) => page(selection, total, target, latest)) }, label);
@@ -71,14 +73,18 @@ export function pointBrowser(path, { open, allowed, findSimilar, onSelected }, p
   async function firstPage(signal) {
     const filter = where.value.trim() ? await post('/grape/v1/filter', { where: where.value }, signal) : undefined;
     const elements = await countedPage({ selection: { filter, shard_key: parseShardKey(shardKey.value) }, offsets: [] }, signal);
+    history.replaceState({ where: where.value, shardKey: shardKey.value }, '');
     onSelected();
     return elements;
   }
 
+  const reload = () => present((signal) => countedPage(shown, signal));
   present(firstPage);
   return {
     element: card('Points', [form('form.toolbar', () => present(firstPage), where, h('button', {}, 'Apply filter')), output]),
     selection: () => shown.selection,
-    reload: () => present((signal) => countedPage(shown, signal)),
+    reload,
+    // Must not take the place of a request or an error of the user's.
+    refresh: () => output.ariaBusy || output.querySelector('[role=alert]') || reload(),
   };
 }

@@ -1,5 +1,5 @@
 // The query editor, which shows hits, timing and the plan of each group.
-import { parseVerbatim, post } from './api.js';
+import { parseVerbatim, postForPoints } from './api.js';
 import { count, decimal, plural, vectorName } from './format.js';
 import { pointTable } from './points.js';
 import { textSearch } from './search.js';
@@ -17,8 +17,11 @@ function planTable(plans) {
     ['Scanned', ({ plan }) => count(plan.scanned), 'number']);
 }
 
-/** Returns the card, a function that repeats the last query and, if there are vectors, one that searches near a point. */
-export function queryEditor(path, collection, { open, allowed }, pageSignal) {
+/**
+ * Returns the card, and functions that repeat the last query, that take a changed collection and, if there are vectors,
+ * that search near a point. `selection` returns the filter and shard key of the page.
+ */
+export function queryEditor(path, collection, { open, allowed, selection }, pageSignal) {
   const { vectors } = collection;
   const requestText = (request) => JSON.stringify({ ...request, limit: allowed(10), with_payload: true }, null, 2);
   const keepsFilter = h('input', { type: 'checkbox' });
@@ -29,6 +32,8 @@ export function queryEditor(path, collection, { open, allowed }, pageSignal) {
     requestText({ query: { sample: 'random' } }));
   const findSimilar = vectors.length > 0 && searchNear;
   let submitted;
+  // The filter that the page last wrote into the editor, and the part of it that the user had typed.
+  let written = {};
 
   function submit() {
     submitted = text.value;
@@ -38,7 +43,7 @@ export function queryEditor(path, collection, { open, allowed }, pageSignal) {
   async function run(signal) {
     const request = submitted;
     const startMs = performance.now();
-    const { points, plans, exact, time_ms: serverMs } = await post(`/grape/v1${path}/explain`, request, signal);
+    const { points, plans, exact, time_ms: serverMs } = await postForPoints(`/grape/v1${path}/explain`, request, signal);
     const { filter } = parseVerbatim(request);
     return [
       h('div.toolbar', { role: 'status' },
@@ -53,20 +58,39 @@ export function queryEditor(path, collection, { open, allowed }, pageSignal) {
 
   async function searchNear(point, listFilter) {
     const filter = keepsFilter.checked ? listFilter : undefined;
+    written = { filter };
     text.value = requestText({ query: point.id, using: using.value || undefined, filter, shard_key: point.shard_key });
     text.focus({ preventScroll: true });
     await submit();
     element.scrollIntoView();
   }
 
-  const searchBox = textSearch(collection, allowed, (request) => {
-    text.value = requestText(request);
-    submit();
-  });
+  function searchText(request) {
+    const edited = parseEdited().filter;
+    const typed = JSON.stringify(edited) === JSON.stringify(written.filter) ? written.typed : edited;
+    const { filter: applied, shard_key: shardKey } = selection();
+    written = { filter: typed && applied ? { must: [typed, applied] } : typed ?? applied, typed };
+    text.value = requestText({ ...request, filter: written.filter, shard_key: shardKey });
+    submitted = text.value;
+  }
+
+  function parseEdited() {
+    try {
+      return parseVerbatim(text.value.trim() || '{}') ?? {};
+    } catch (cause) {
+      throw new Error(`The query in the editor is not valid JSON, so its filter cannot be kept. Correct or clear it: ${cause.message}`, { cause });
+    }
+  }
+
+  const searchBox = textSearch(allowed, (request) => present(async (signal) => {
+    searchText(request);
+    return run(signal);
+  }));
+  searchBox.update(collection);
   const editor = form('form.toolbar', submit, text, h('button', {}, 'Run query'), muted('Ctrl+Enter'));
   const choices = findSimilar && h('div.actions', {},
     vectors.length > 1 && h('label.inline', {}, 'Find similar by', using),
     h('label.inline', {}, keepsFilter, 'Find similar only among matching points'));
-  const element = card('Query', [searchBox, editor, output], choices);
-  return { element, findSimilar, reload: () => submitted && present(run) };
+  const element = card('Query', [searchBox.element, editor, output], choices);
+  return { element, findSimilar, update: searchBox.update, reload: () => submitted && present(run) };
 }

@@ -47,13 +47,16 @@ export function undropButton(name, onRestored) {
 export function createIndexButton(path, currentIndexes, onCreated) {
   function onclick() {
     const name = h('input', { required: true, spellcheck: false, placeholder: 'author.name' });
-    const type = select(INDEX_TYPES);
-    openDialog('New payload index', [field('Field', name), field('Type', type)], h('button.primary', {}, 'Create'), async () => {
+    const ranks = h('input', { type: 'checkbox', checked: true });
+    const textOptions = h('p', { hidden: true }, h('label.inline', {}, ranks, 'Also rank by keywords (BM25), for Search by text'));
+    const type = select(INDEX_TYPES, { onchange: () => textOptions.toggleAttribute('hidden', type.value !== 'text') });
+    openDialog('New payload index', [field('Field', name), field('Type', type), textOptions], h('button.primary', {}, 'Create'), async () => {
       // The request would replace the index without asking.
       if (currentIndexes().some((index) => index.path === name.value)) {
         throw new Error(`"${name.value}" already has an index. Drop it first.`);
       }
-      await send('PUT', `${path}/index`, { field_name: name.value, field_schema: type.value });
+      const schema = type.value === 'text' && ranks.checked ? { type: 'text', scoring: true } : type.value;
+      await send('PUT', `${path}/index`, { field_name: name.value, field_schema: schema });
       await onCreated();
     });
   }

@@ -1,6 +1,6 @@
 // The box that searches a collection by text: by meaning, by keywords, or by both.
 import { vectorName } from './format.js';
-import { form, h } from './ui.js';
+import { form, h, patch } from './ui.js';
 
 const BM25 = 'qdrant/bm25';
 const CANDIDATES = 50;
@@ -20,18 +20,15 @@ function methods({ vectors, indexes }) {
   return [...(hybrid.parts.every(Boolean) ? [hybrid] : []), ...meanings, ...keywords, ...dense(false)];
 }
 
-/** Returns a form that passes a query request to `search`, or null if the collection cannot rank text. */
-export function textSearch(collection, allowed, search) {
-  const choices = methods(collection);
-  if (choices.length === 0) {
-    return null;
-  }
+/** Returns a form that passes a query request to `search`, and a function that offers what a collection can rank. */
+export function textSearch(allowed, search) {
+  let choices = [];
   const text = h('input', { type: 'search', required: true, ariaLabel: 'Text to search for', placeholder: 'Search by text' });
   const model = h('input.short', { ariaLabel: 'Embedding model', placeholder: 'Embedding model', spellcheck: false });
-  const method = h('select', { ariaLabel: 'Search by', onchange: showModel }, choices.map(({ label }) => h('option', {}, label)));
+  const method = h('select', { ariaLabel: 'Search by', onchange: showModel });
 
   function showModel() {
-    model.required = Boolean(choices[method.selectedIndex].needsModel);
+    model.required = Boolean(choices[method.selectedIndex]?.needsModel);
     model.hidden = !model.required;
   }
 
@@ -42,6 +39,15 @@ export function textSearch(collection, allowed, search) {
       : stage(text.value, model.value.trim()));
   }
 
-  showModel();
-  return form('form.toolbar.search', submit, text, method, model, h('button.primary', {}, 'Search'));
+  function update(collection) {
+    const chosen = method.value;
+    choices = methods(collection);
+    patch(method, choices.map(({ label }) => h('option', {}, label)));
+    method.selectedIndex = Math.max(0, choices.findIndex(({ label }) => label === chosen));
+    element.hidden = choices.length === 0;
+    showModel();
+  }
+
+  const element = h('div', {}, form('form.toolbar.search', submit, text, method, model, h('button.primary', {}, 'Search')));
+  return { element, update };
 }
