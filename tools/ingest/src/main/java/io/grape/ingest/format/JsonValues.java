@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -41,8 +42,13 @@ final class JsonValues {
     /** Returns the object or array that a text holds, or else the text. */
     static Object containerOrText(String text) {
         String stripped = text.stripLeading();
+        return stripped.startsWith("{") || stripped.startsWith("[") ? Objects.requireNonNull(valueOrText(text)) : text;
+    }
+
+    /** Returns the value of a JSON text, or the text itself if it is not JSON. */
+    static @Nullable Object valueOrText(String text) {
         try {
-            return stripped.startsWith("{") || stripped.startsWith("[") ? JSON.readValue(stripped, Object.class) : text;
+            return JSON.readValue(text, Object.class);
         } catch (JacksonException notJson) {
             return text;
         }

@@ -131,7 +131,7 @@ record ParquetValues(ColumnReaders readers) {
         return floats;
     }
 
-    private static Object scalar(PrimitiveNode leaf, ColumnReader column, int i) {
+    private static @Nullable Object scalar(PrimitiveNode leaf, ColumnReader column, int i) {
         return switch (leaf.type()) {
             case BOOLEAN -> column.getBooleans()[i];
             case FLOAT -> column.getFloats()[i];
@@ -164,7 +164,7 @@ record ParquetValues(ColumnReaders readers) {
         };
     }
 
-    private static Object binary(PrimitiveNode leaf, byte[] bytes) {
+    private static @Nullable Object binary(PrimitiveNode leaf, byte[] bytes) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         if (leaf.type() == PhysicalType.INT96) {
             return Instant.EPOCH
@@ -174,7 +174,7 @@ record ParquetValues(ColumnReaders readers) {
         }
         return switch (leaf.logicalType()) {
             case LogicalType.StringType _, LogicalType.EnumType _ -> new String(bytes, StandardCharsets.UTF_8);
-            case LogicalType.JsonType _ -> JsonValues.containerOrText(new String(bytes, StandardCharsets.UTF_8));
+            case LogicalType.JsonType _ -> JsonValues.valueOrText(new String(bytes, StandardCharsets.UTF_8));
             case LogicalType.DecimalType type -> new BigDecimal(new BigInteger(bytes), type.scale());
             case LogicalType.Float16Type _ -> Float.float16ToFloat(buffer.getShort());
             case LogicalType.UuidType _ ->
