@@ -8,18 +8,30 @@ import re
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from grapedb._node import GrapeError, Node
+from grapedb._node import GrapeError, Node, RejectedRows
 
 if TYPE_CHECKING:
     from grapedb._client import Client, RemoteClient
+    from grapedb._features import DroppedCollection, GrapeClient, LoadResult
 
-__all__ = ["Client", "GrapeError", "Node", "RemoteClient", "connect", "start"]
+__all__ = [
+    "Client",
+    "DroppedCollection",
+    "GrapeClient",
+    "GrapeError",
+    "LoadResult",
+    "Node",
+    "RejectedRows",
+    "RemoteClient",
+    "connect",
+    "start",
+]
 
 
 def connect(
     path: str | os.PathLike[str] | None = None, *, config: Mapping[str, Any] | None = None, **options: Any
 ) -> Client | RemoteClient:
-    """Returns a ``QdrantClient`` for a server, or for the database in a directory, whose node it starts if none is running.
+    """Returns a :class:`GrapeClient` for a server, or for the database in a directory, whose node it starts if none is running.
 
     Args:
         path: The data directory, which is created if necessary, or a server's ``http://`` or ``https://`` URL.
@@ -59,4 +71,6 @@ def start(path: str | os.PathLike[str] | None = None, *, config: Mapping[str, An
 def __getattr__(name: str) -> Any:
     if name in ("Client", "RemoteClient"):
         return getattr(importlib.import_module("grapedb._client"), name)
+    if name in ("DroppedCollection", "GrapeClient", "LoadResult"):
+        return getattr(importlib.import_module("grapedb._features"), name)
     raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

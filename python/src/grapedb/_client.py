@@ -7,10 +7,11 @@ from typing import Any
 
 from qdrant_client import QdrantClient
 
+from grapedb._features import GrapeClient
 from grapedb._node import Node
 
 
-class Client(QdrantClient):
+class Client(GrapeClient):
     """A ``QdrantClient`` that keeps its :attr:`node` running until it is closed. Thread-safe.
 
     If the node has crashed, the next call restarts it. A call that is in progress during a crash fails as it would with
@@ -66,7 +67,7 @@ class Client(QdrantClient):
         self.close()
 
 
-class RemoteClient(QdrantClient):
+class RemoteClient(GrapeClient):
     """A ``QdrantClient`` for a server, with the defaults of :class:`Client` that do not depend on a local node."""
 
     def __init__(self, options: dict[str, Any]) -> None:

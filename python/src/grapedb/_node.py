@@ -47,7 +47,21 @@ _SUPERVISOR = """{ "$@"; code=$?; echo "exit code $code" >&2; [ $code != 0 ] || 
 
 
 class GrapeError(RuntimeError):
-    """The local node cannot be started or used."""
+    """The local node cannot be started or used, or a copy, purge, load or export has failed."""
+
+
+class RejectedRows(GrapeError):
+    """Some rows of a table are invalid. All others have been loaded."""
+
+    def __init__(self, reasons: dict[int, str], loaded: int) -> None:
+        super().__init__(reasons, loaded)
+        self.reasons = reasons
+        """By position in the table, from 0, why a row was rejected."""
+        self.loaded = loaded
+
+    def __str__(self) -> str:
+        first = min(self.reasons)
+        return f"loaded {self.loaded} rows, but rejected {len(self.reasons)}, such as row {first}: {self.reasons[first]}"
 
 
 def _absolute_text(path: str | os.PathLike[str]) -> str:
