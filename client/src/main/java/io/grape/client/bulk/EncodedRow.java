@@ -9,6 +9,7 @@ import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.query.Hit;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Datatype;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import java.nio.ByteBuffer;
@@ -142,7 +143,8 @@ public final class EncodedRow {
         }
         KeyedId keyed = keyedId();
         long version = source.getLong(offset + VERSION_OFFSET);
-        return new Hit(pointId(), version, 1, payload(), vectors, null, keyed == null ? null : keyed.key(), List.of());
+        ObjectNode payload = Payloads.lazy(value(PAYLOAD_COLUMN));
+        return new Hit(pointId(), version, 1, payload, vectors, null, keyed == null ? null : keyed.key(), List.of());
     }
 
     private static Vector vector(ByteBuffer value, VectorSpec spec) {
@@ -158,12 +160,14 @@ public final class EncodedRow {
         List<float[]> rows = new ArrayList<>();
         while (value.hasRemaining()) {
             float[] row = new float[spec.dimension()];
-            for (int i = 0; i < row.length; i++) {
-                row[i] = switch (spec.datatype().stored()) {
-                    case FLOAT32 -> value.getFloat();
-                    case UINT8 -> Byte.toUnsignedInt(value.get());
-                    default -> Float.float16ToFloat(value.getShort());
-                };
+            if (spec.datatype().stored() == Datatype.FLOAT32) {
+                value.asFloatBuffer().get(row);
+                value.position(value.position() + row.length * Float.BYTES);
+            } else {
+                boolean isByte = spec.datatype().stored() == Datatype.UINT8;
+                for (int i = 0; i < row.length; i++) {
+                    row[i] = isByte ? Byte.toUnsignedInt(value.get()) : Float.float16ToFloat(value.getShort());
+                }
             }
             rows.add(row);
         }

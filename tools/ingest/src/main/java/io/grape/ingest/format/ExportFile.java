@@ -101,7 +101,10 @@ public final class ExportFile {
                     point.vectors().forEach((name, vector) -> writeVector(json.writeName(name), vector));
                     json.writeEndObject();
                 }
-                json.writeName("payload").writeRawValue(payload(point));
+                // Within a JSON string, a line break would be escaped.
+                String payload = new String(payload(point), StandardCharsets.UTF_8);
+                json.writeName("payload")
+                        .writeRawValue(payload.replace('\n', ' ').replace('\r', ' '));
                 if (count++ == 0) {
                     json.writeStringProperty(SCHEMA_KEY, declaration(schema, emptyKeys));
                 }
@@ -131,8 +134,10 @@ public final class ExportFile {
         return Objects.requireNonNull(point.shardKey()).toString();
     }
 
-    static String payload(Hit point) {
-        return point.payload().isEmpty() ? "{}" : new String(Payloads.toBytes(point.payload()), StandardCharsets.UTF_8);
+    /** Returns a point's payload as JSON, which may have line breaks. */
+    static byte[] payload(Hit point) {
+        byte[] stored = Payloads.unparsed(point.payload());
+        return stored != null ? stored : Trees.toJsonBytes(point.payload());
     }
 
     private static void writeVector(JsonGenerator json, Vector vector) {

@@ -39,7 +39,7 @@ final class ParquetBatch {
         for (long bytes = 0; bytes < BATCH_BYTES && source.hasNext(); ) {
             Hit point = source.next();
             points.add(point);
-            payloads.add(ExportFile.payload(point).getBytes(StandardCharsets.UTF_8));
+            payloads.add(ExportFile.payload(point));
             bytes += ROW_BYTES + payloads.getLast().length;
             for (Vector vector : point.vectors().values()) {
                 bytes += StageHit.sizeBytes(vector);
