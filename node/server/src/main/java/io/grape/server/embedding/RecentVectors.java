@@ -16,6 +16,7 @@ final class RecentVectors {
             Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 32);
     private static final int ENTRY_BYTES = 200;
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Entry(float[] vector, long addedNs) {
         long bytes() {
             return ENTRY_BYTES + (long) vector.length * Float.BYTES;

@@ -277,10 +277,10 @@ final class ColumnTypes {
         }
         Function<String, @Nullable Object> values =
                 valueParser(Objects.requireNonNullElse(decimalMark, DecimalMark.POINT));
-        return row ->
-                row.replaceAll((column, cell) -> cell instanceof String text && types.get(column) instanceof Type type
-                        ? convert(column, type, text, values)
-                        : cell);
+        return row -> row.replaceAll((column, cell) -> {
+            Type type = types.get(column);
+            return type != null && cell instanceof String text ? convert(column, type, text, values) : cell;
+        });
     }
 
     private @Nullable Object convert(String column, Type type, String cell, Function<String, @Nullable Object> values) {
