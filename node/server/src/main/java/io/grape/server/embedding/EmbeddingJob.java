@@ -72,7 +72,8 @@ public final class EmbeddingJob {
                         .toList()
                 : List.of();
         for (int i = 0; i < keys.size(); i++) {
-            if (endpoint.recent().get(keys.get(i)) instanceof float[] known) {
+            float[] known = endpoint.recent().get(keys.get(i));
+            if (known != null) {
                 vectors[i] = known;
             }
         }
