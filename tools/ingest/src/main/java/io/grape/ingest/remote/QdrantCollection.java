@@ -34,6 +34,7 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param rest the server's REST API
  * @param grpc its gRPC API, or null
+ * @param replicas the replicas that answer
  * @param name name of the collection
  * @param path its REST path
  * @param description its definition
@@ -43,6 +44,7 @@ import tools.jackson.databind.node.ObjectNode;
 record QdrantCollection(
         QdrantRest rest,
         @Nullable QdrantGrpc grpc,
+        QdrantReplicas replicas,
         String name,
         String path,
         RemoteCollection.Description description,
@@ -51,9 +53,6 @@ record QdrantCollection(
         implements RemoteCollection {
     private static final int IDS_PER_RETRIEVE = 8;
     private static final long POLL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
-
-    /** By default, one replica answers, although replicas can have diverged. */
-    private static final String MAJORITY = "?consistency=majority";
 
     /** Neither a scroll nor a count sees queued updates, or the points that {@code prevent_unoptimized} defers. */
     @Override
@@ -101,11 +100,11 @@ record QdrantCollection(
     @Override
     public long count(Filter filter) {
         try {
-            long agreed = requestCount(rest, path, MAJORITY, filter, true);
+            long agreed = requestCount(rest, path, replicas.query(), filter, true);
             // An even number of replicas can be split in half, and a majority then omits the points that one half has.
-            int replicas =
+            int copies =
                     description.schema().options().path("replication_factor").asInt(1);
-            return replicas % 2 == 0 ? Math.max(agreed, requestCount(rest, path, "", filter, true)) : agreed;
+            return copies % 2 == 0 ? Math.max(agreed, requestCount(rest, path, "", filter, true)) : agreed;
         } catch (QdrantRest.RejectedException forbiddenByStrictMode) {
             Scan ids = new Scroll("", filter, false);
             long count = 0;
@@ -120,13 +119,14 @@ record QdrantCollection(
     @Override
     public void sample(int count, Filter filter, Consumer<RemotePoint> action) {
         ObjectNode request = where(request(null, false), filter).put("limit", Math.min(count, maxSample));
+        // Each replica draws its own sample, so a majority would agree on hardly any id.
         Input found;
         try {
             found = rest.post(
-                    path + "/points/query" + MAJORITY,
+                    path + "/points/query",
                     request.deepCopy().set("query", Trees.object().put("sample", "random")));
         } catch (QdrantRest.RejectedException olderServer) {
-            found = rest.post(path + "/points/scroll" + MAJORITY, request);
+            found = rest.post(path + "/points/scroll", request);
         }
         Map<JsonNode, List<JsonNode>> idsByKey = new LinkedHashMap<>();
         for (JsonNode hit : found.get("points").list(Input::node)) {
@@ -137,7 +137,8 @@ record QdrantCollection(
             ShardKey key = keyNode.isString() || keyNode.isNumber() ? ShardKeyCodec.key(Input.of(keyNode)) : null;
             for (List<JsonNode> part : Lists.partition(ids, IDS_PER_RETRIEVE)) {
                 Input records = rest.post(
-                        path + "/points" + MAJORITY, request(key, true).set("ids", Trees.array(part, id -> id)));
+                        path + "/points" + replicas.query(),
+                        request(key, true).set("ids", Trees.array(part, id -> id)));
                 decode(records, key).forEach(action);
             }
         });
@@ -217,7 +218,7 @@ record QdrantCollection(
 
         private QdrantPage fetch(@Nullable ShardKey key) {
             limit = Math.min(limit, maxLimit);
-            QdrantPage page = grpc != null && withContent ? grpc.scroll(name, key, offset, limit) : null;
+            QdrantPage page = grpc != null && withContent ? grpc.scroll(name, replicas, key, offset, limit) : null;
             while (page == null) {
                 ObjectNode request = where(request(key, withContent), filter).put("limit", limit);
                 if (QdrantPage.isUuid(offset)) {
@@ -226,7 +227,7 @@ record QdrantCollection(
                     request.put("offset", new BigInteger(offset));
                 }
                 try {
-                    Input result = rest.post(path + "/points/scroll" + MAJORITY, request);
+                    Input result = rest.post(path + "/points/scroll" + replicas.query(), request);
                     String next = result.get("next_page_offset")
                             .or("", id -> id.node().asString());
                     page = new QdrantPage(decode(result.get("points"), key), next, rest.responseBytes());

@@ -63,12 +63,14 @@ final class QdrantGrpc implements AutoCloseable {
 
     /** Returns a page, or null if it must be read over REST, which also handles retries and reports errors. */
     @Nullable
-    QdrantPage scroll(String collection, @Nullable ShardKey key, String offset, int limit) {
+    QdrantPage scroll(String collection, QdrantReplicas replicas, @Nullable ShardKey key, String offset, int limit) {
         Points.ScrollPoints.Builder request =
                 Points.ScrollPoints.newBuilder().setCollectionName(collection).setLimit(limit);
         request.getWithPayloadBuilder().setEnable(true);
         request.getWithVectorsBuilder().setEnable(true);
-        request.getReadConsistencyBuilder().setType(Points.ReadConsistencyType.Majority);
+        if (replicas == QdrantReplicas.MAJORITY) {
+            request.getReadConsistencyBuilder().setType(Points.ReadConsistencyType.Majority);
+        }
         if (QdrantPage.isUuid(offset)) {
             request.getOffsetBuilder().setUuid(offset);
         } else if (!offset.isEmpty()) {

@@ -49,6 +49,15 @@ final class QdrantRest {
         }
     }
 
+    /** Status 500, with which Qdrant reports an unavailable replica. */
+    static final class ServerError extends IOException {
+        private static final long serialVersionUID = 1;
+
+        ServerError(String message) {
+            super(message);
+        }
+    }
+
     QdrantRest(String base, String apiKey) {
         this.base = base;
         this.apiKey = apiKey;
@@ -85,7 +94,8 @@ final class QdrantRest {
         });
     }
 
-    private Input sendOnce(String path, @Nullable JsonNode body) {
+    /** Sends a request without repeating it. It is a POST if it has a body. */
+    Input sendOnce(String path, @Nullable JsonNode body) {
         try {
             return exchange(path, body);
         } catch (IOException failure) {
@@ -146,7 +156,7 @@ final class QdrantRest {
             reason += in == null ? "" : " " + new String(in.readNBytes(MAX_QUOTED_BYTES), StandardCharsets.UTF_8);
         }
         if (TEMPORARY.contains(status)) {
-            throw new IOException(reason);
+            throw status == HttpURLConnection.HTTP_INTERNAL_ERROR ? new ServerError(reason) : new IOException(reason);
         }
         String message = base + path + " responded with " + reason;
         if (status == HttpURLConnection.HTTP_UNAUTHORIZED || status == HttpURLConnection.HTTP_FORBIDDEN) {

@@ -88,6 +88,9 @@ public final class QdrantSource implements RemoteSource {
         long points = info.get("points_count").or(0L, Input::integer);
         List<String> notes = new ArrayList<>();
         QdrantGrpc usable = grpcPort > 0 || points >= MIN_POINTS_TO_PROBE ? probeGrpc(name, path, notes) : null;
+        boolean isReplicated = schema.options().path("replication_factor").asInt(1) > 1;
+        QdrantReplicas replicas =
+                isReplicated ? QdrantReplicas.choose(rest, path, notes::add) : QdrantReplicas.MAJORITY;
         var description = new RemoteCollection.Description(
                 rest.base() + path,
                 schema,
@@ -101,7 +104,7 @@ public final class QdrantSource implements RemoteSource {
         int maxLimit = Math.clamp(strict.limit(StrictMode.Limit.MAX_QUERY_LIMIT), 1, PageSize.MAX);
         // Each retrieved id costs a token, and the application may still be reading.
         int maxSample = Math.clamp(strict.limit(StrictMode.Limit.READ_RATE_LIMIT) / 2, 1, maxLimit);
-        return new QdrantCollection(rest, usable, name, path, description, maxLimit, maxSample);
+        return new QdrantCollection(rest, usable, replicas, name, path, description, maxLimit, maxSample);
     }
 
     /** Returns what Grape adds to collection info, or null if the server is not Grape. */

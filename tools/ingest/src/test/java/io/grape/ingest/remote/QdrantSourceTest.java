@@ -15,10 +15,12 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Behaviour of Qdrant that another Grape does not show. The responses are written from its specification. */
@@ -86,7 +88,7 @@ class QdrantSourceTest {
             String result = switch (exchange.getRequestURI().toString().replace("/collections/c", "")) {
                 case "" -> "{'config': {'params': {'replication_factor': 3}}, 'update_queue': " + queues.remove() + "}";
                 case "/aliases" -> "{'aliases': []}";
-                case "/points/count?consistency=majority" -> "{'count': 7}";
+                case "/points/count?consistency=majority", "/points/count?consistency=all" -> "{'count': 7}";
                 case "/points/scroll?consistency=majority" -> "{'points': [{'id': 5}]}";
                 default -> "{'count': 0, 'points': []}";
             };
@@ -108,6 +110,65 @@ class QdrantSourceTest {
             assertThat(notes).singleElement().asString().contains("4 queued updates or deferred points");
             assertThat(collection.count(Filter.all())).isEqualTo(7);
             assertThat(collection.scan("").nextPage()).hasSize(1);
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void reportsDivergedReplicasAndSamplesOneOfThem() throws IOException {
+        Map<String, String> results = Map.of(
+                "/points/count?consistency=all", "{'count': 600}",
+                "/points/count?consistency=majority", "{'count': 1000}",
+                "/points/query", "{'points': [{'id': 5}]}",
+                "/points/query?consistency=majority", "{'points': []}",
+                "/points?consistency=majority", "[{'id': 5, 'vector': [2.0]}]");
+
+        withReplicatedSource(results, collection -> {
+            List<Point> sample = new ArrayList<>();
+            collection.sample(10, Filter.all(), point -> sample.add(point.point()));
+
+            assertThat(sample).containsExactly(Point.of(5, new float[] {2}));
+            assertThat(collection.description().notes())
+                    .singleElement()
+                    .asString()
+                    .contains("600", "1000", "another node");
+        });
+    }
+
+    @Test
+    void readsTheRemainingReplicasWhileOneIsUnavailable() throws IOException {
+        Map<String, String> results =
+                Map.of("/points/count", "{'count': 1}", "/points/scroll", "{'points': [{'id': 5}]}");
+
+        withReplicatedSource(results, collection -> {
+            assertThat(collection.description().notes())
+                    .singleElement()
+                    .asString()
+                    .contains("unavailable");
+            assertThat(collection.count(Filter.all())).isEqualTo(1);
+            assertThat(collection.scan("").nextPage()).hasSize(1);
+        });
+    }
+
+    /** Runs a test against a collection with three replicas, whose other requests get status 500. */
+    private static void withReplicatedSource(Map<String, String> results, Consumer<RemoteCollection> test)
+            throws IOException {
+        Map<String, String> all = new HashMap<>(results);
+        all.put("", "{'config': {'params': {'replication_factor': 3}}}");
+        all.put("/aliases", "{'aliases': []}");
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0, "/collections/c", exchange -> {
+            String result = all.get(exchange.getRequestURI().toString().replace("/collections/c", ""));
+            try (exchange) {
+                exchange.sendResponseHeaders(result == null ? 500 : 200, 0);
+                exchange.getResponseBody()
+                        .write(("{'result':" + result + "}").replace("'", "\"").getBytes(StandardCharsets.UTF_8));
+            }
+        });
+        server.start();
+        try (var source = new QdrantSource(
+                URI.create("http://127.0.0.1:" + server.getAddress().getPort()), "", 0)) {
+            test.accept(source.open("c"));
         } finally {
             server.stop(0);
         }
