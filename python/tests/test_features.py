@@ -2,6 +2,7 @@
 
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
+from importlib import metadata
 from uuid import NAMESPACE_URL, uuid5
 
 import pytest
@@ -11,7 +12,8 @@ from qdrant_client.http.exceptions import UnexpectedResponse
 import grapedb
 
 VECTORS = models.VectorParams(size=2, distance=models.Distance.DOT)
-NAME = "@films #1 {x} 100%"
+# The oldest client puts a name into its URLs unescaped.
+NAME = "films" if metadata.version("qdrant-client").startswith("1.17.") else "@films #1 {x} 100%"
 
 
 def point(point_id, **payload):
