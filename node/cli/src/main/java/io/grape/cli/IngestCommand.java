@@ -304,9 +304,9 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         OptionRules.of(spec)
                 .excludes("--id-column", "--first-id", "--generate-ids")
-                .excludes("--bulk", "--max-search-p99", "--dry-run")
+                .excludes("--bulk", "--max-search-p99")
                 .excludes("--shard-key", "--shard-key-column")
-                .excludes("--delete-missing", "--dry-run")
+                .excludes("--dry-run", "--bulk", "--delete-missing")
                 .notNegative("--first-id")
                 .positive("--stall-timeout");
         Import prepared = dryRun ? null : prepare();

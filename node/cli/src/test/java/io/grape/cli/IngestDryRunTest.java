@@ -92,7 +92,12 @@ class IngestDryRunTest {
             csv | 0,25;0,5~1,5;-2,5 | id 1  vector [1.5,-2.5]
             csv | n,x0,x1~'1,349',0.5,1.5 | payload {'n':1349}
             csv | n;x0;x1~1.349;0,5;1,5 | payload {'n':1349}
-            csv | n;v~1.349;[1, 2] | payload {'n':1.349}
+            csv | n,v~1.349,'[1, 2]' | payload {'n':1.349}
+            csv | Sales report, Q3~id,vector,n~1,'[1,0]',5 | id 1  vector [1.0,0.0]  payload {'n':5}
+            csv | Report~Exported today, 10:00, by Ann~id,x0,x1~7,1,2 | id 7  vector [1.0,2.0]
+            csv | lang,x0,x1~id,1,2~en,3,4 | payload {'lang':'id'}
+            csv | id,x0,x1~1,1,2~,3,4~NA,5,6 | no id    2 of the first 3 rows
+            csv | n,x0,x1~1 234,1,2~2 500,3,4 | as text  n, because of
             csv --decimal-mark comma | n;v~1,349;[1, 2] | payload {'n':1.349}
             csv --decimal-mark point | tags,x0,x1~'1,2',0.5,1.5 | payload {'tags':'1,2'}
             csv | phone,x0,x1~555 123 456,0.5,1.5 | payload {'phone':'555 123 456'}
@@ -204,5 +209,16 @@ class IngestDryRunTest {
     void previewShowsEachRowOfAMatrix() throws IOException {
         assertThat(dryRun("bvecs", "\1\0\0\0\5\1\0\0\0\6", ExitCode.OK))
                 .contains("id 0  vector [5.0]", "id 1  vector [6.0]");
+    }
+
+    @Test
+    void pointInAFileWithSemicolonsMaySeparateThousands() throws IOException {
+        assertThat(dryRun("csv", "n;v~1.349;[1, 2]~950;[1, 2]", ExitCode.CONFIGURATION))
+                .contains("1.349", "--decimal-mark");
+    }
+
+    @Test
+    void strayQuoteIsNamed() throws IOException {
+        assertThat(dryRun("csv", "t,x0,x1~'open,1,2~'c',3,4", ExitCode.FAULT)).contains("line 2", "quote");
     }
 }

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Commands that embed text, over UDP. The vector of a text is the two numbers at its end. */
 class TextCommandsTest {
     private static final AtomicInteger CALLS_UNTIL_OUTAGE = new AtomicInteger(-1);
+    private static final AtomicInteger FAILING_CALLS = new AtomicInteger();
 
     @TempDir
     private static Path directory;
@@ -84,7 +85,7 @@ class TextCommandsTest {
                 .getBytes(StandardCharsets.UTF_8);
         try (exchange) {
             exchange.sendResponseHeaders(
-                    CALLS_UNTIL_OUTAGE.decrementAndGet() == 0
+                    CALLS_UNTIL_OUTAGE.decrementAndGet() == 0 || FAILING_CALLS.decrementAndGet() >= 0
                             ? outageStatus
                             : texts.stream().anyMatch(text -> text.startsWith("endless")) ? 400 : 200,
                     body.length);
@@ -165,6 +166,33 @@ class TextCommandsTest {
         CALLS_UNTIL_OUTAGE.set(3);
         assertThat(run(true, command)).contains("Resumed from row 100", "500 inserted");
         assertThat(run(true, "search -c many -k 1 --exact --text 321,1")).containsPattern("321 +0.0");
+    }
+
+    @Test
+    void importOutlastsAnOutageThatTheNodeGivesUpOn() throws IOException {
+        Path file = Files.writeString(directory.resolve("outage.csv"), "id;text\n1;a 5,1\n");
+        run(true, "collection create -c outage --schema {'vectors':{'size':2,'distance':'Dot'}}");
+        outageStatus = 503;
+        FAILING_CALLS.set(3);
+
+        assertThat(run(true, "ingest " + file + " -c outage --text-column text --model a"))
+                .contains("1 inserted");
+    }
+
+    @Test
+    void correctedFileIsImportedIfNothingWasSaved() throws IOException {
+        Path file = Files.writeString(directory.resolve("early.csv"), "id;text\n1;a 6,1\n");
+        run(true, "collection create -c early --schema {'vectors':{'size':2,'distance':'Dot'}}");
+        String ingest = "ingest " + file + " -c early --text-column text --model a";
+        outageStatus = 401;
+        FAILING_CALLS.set(1);
+        assertThat(run(false, ingest)).contains("first 0 rows");
+
+        Files.writeString(file, "id;text\n1;b 6,1\n");
+        assertThat(run(true, ingest)).contains("1 inserted");
+
+        Files.writeString(file, "key;text\n1;b 6,1\n");
+        assertThat(run(false, ingest + " --delete-missing")).contains("--id-column", "--generate-ids");
     }
 
     @ParameterizedTest

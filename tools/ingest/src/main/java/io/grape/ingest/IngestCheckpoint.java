@@ -138,6 +138,11 @@ record IngestCheckpoint(
         return identity.lanes() > 0;
     }
 
+    /** Returns whether no row has been written, or may have been. */
+    boolean isEmpty() {
+        return rows() == 0 && !hasUncertainRows() && committedRows.equals(CommittedRows.NONE);
+    }
+
     /** Returns whether the client id is unused, or was used with the same lanes. */
     boolean isCompatibleWith(IngestLanes lanes) {
         return identity.lanes() == 0 || identity.ownershipDigest().equals(lanes.digest());

@@ -72,6 +72,14 @@ record IngestRun(ClientConfig config, Inputs inputs, Import request, IngestSetti
                     ErrorCode.INVALID_CONFIGURATION,
                     "a column and a model fill the same vector; name one with --model VECTOR=MODEL");
         }
+        if (request.deleteMissing
+                && !inputs.hasIds()
+                && !inputs.options().columns().generateIds()) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "the rows have no ids, so --delete-missing would delete every earlier point;"
+                            + " name their ids with --id-column, or add --generate-ids to replace all points");
+        }
         if (request.batch < 1) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION, "--batch must be at least 1, got " + request.batch);
@@ -328,7 +336,10 @@ record IngestRun(ClientConfig config, Inputs inputs, Import request, IngestSetti
                     ErrorCode.INVALID_CONFIGURATION,
                     settings.checkpoint() + " not found: there is no import to resume; omit --resume to start one");
         }
-        return exists && request.resume != Resume.NEVER ? IngestCheckpoint.load(settings.checkpoint()) : null;
+        IngestCheckpoint saved =
+                exists && request.resume != Resume.NEVER ? IngestCheckpoint.load(settings.checkpoint()) : null;
+        // If nothing was written, the file or the options may have been corrected since.
+        return saved == null || saved.isEmpty() ? null : saved;
     }
 
     /**

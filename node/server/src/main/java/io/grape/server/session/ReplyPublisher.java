@@ -171,7 +171,8 @@ public final class ReplyPublisher implements ResponseSender {
     /** Sends an error response with details. Only a rate limit has a delay of its own; others follow from the code. */
     public void rejected(
             long sessionId, long correlationId, ErrorCode code, int leaderNodeId, ErrorDetails details, String text) {
-        int retryAfterMs = code == ErrorCode.RATE_LIMITED ? details.retryAfterMs() : ErrorMessages.retryAfterMs(code);
+        boolean hasOwnDelay = code == ErrorCode.RATE_LIMITED || details.retryAfterMs() >= 0;
+        int retryAfterMs = hasOwnDelay ? details.retryAfterMs() : ErrorMessages.retryAfterMs(code);
         rejected(sessionId, correlationId, code, retryAfterMs, leaderNodeId, NO_POINT, NO_VERSION, details, text);
     }
 

@@ -53,12 +53,16 @@ final class ColumnTypes {
 
     /**
      * @param isUntyped whether the format has only texts
+     * @param suggestsComma see {@link Table#suggestsDecimalComma}
      * @throws MappingException if the numbers or dates are ambiguous, with the option that settles them
      */
-    ColumnTypes(List<Map<String, @Nullable Object>> sample, ReadOptions options, boolean isUntyped) {
+    ColumnTypes(
+            List<Map<String, @Nullable Object>> sample, ReadOptions options, boolean isUntyped, boolean suggestsComma) {
         Map<String, List<String>> columns = candidates(sample, options.columns());
         dateOrder = options.dateOrder() != null ? options.dateOrder() : findDateOrder(columns);
-        decimalMark = options.decimalMark() != null || !isUntyped ? options.decimalMark() : findDecimalMark(columns);
+        decimalMark = options.decimalMark() != null || !isUntyped
+                ? options.decimalMark()
+                : findDecimalMark(columns, suggestsComma);
         Function<String, @Nullable Object> values =
                 valueParser(Objects.requireNonNullElse(decimalMark, DecimalMark.POINT));
         columns.forEach((column, cells) -> {
@@ -71,6 +75,8 @@ final class ColumnTypes {
                     notes.add("dates    " + column + ": '" + cells.getFirst() + "' is "
                             + date(dateOrder, cells.getFirst()));
                 }
+            } else if (isUntyped && cells.stream().allMatch(cell -> values.apply(cell) != null)) {
+                notes.add("as text  " + column + ", because of the spaces in its numbers");
             } else if (isUntyped) {
                 noteStrayText(column, cells, cell -> values.apply(cell) != null || date(dateOrder, cell) != null);
             }
@@ -176,7 +182,7 @@ final class ColumnTypes {
                         .orElse(null);
     }
 
-    private static @Nullable DecimalMark findDecimalMark(Map<String, List<String>> columns) {
+    private static @Nullable DecimalMark findDecimalMark(Map<String, List<String>> columns, boolean suggestsComma) {
         String remedy = "; add --decimal-mark point or --decimal-mark comma";
         Evidence evidence = Evidence.of(columns, DecimalMark.POINT.newParser(), DecimalMark.COMMA.newParser());
         evidence.requireNoConflict(
@@ -184,13 +190,13 @@ final class ColumnTypes {
         if (evidence.onlyFirst() != null || evidence.onlySecond() != null) {
             return evidence.onlyFirst() != null ? DecimalMark.POINT : DecimalMark.COMMA;
         }
-        // Programs write 1.234 all the time, and never mean thousands.
-        Map<String, List<String>> withCommas = new LinkedHashMap<>(columns);
-        withCommas.values().removeIf(cells -> cells.stream().noneMatch(cell -> cell.contains(",")));
-        String ambiguous = Evidence.of(withCommas, DecimalMark.POINT.newParser(), DecimalMark.COMMA.newParser())
+        // Between commas or tabs, programs write 1.234 all the time, and never mean thousands.
+        Map<String, List<String>> doubtful = new LinkedHashMap<>(columns);
+        doubtful.values().removeIf(cells -> !suggestsComma && cells.stream().noneMatch(cell -> cell.contains(",")));
+        String ambiguous = Evidence.of(doubtful, DecimalMark.POINT.newParser(), DecimalMark.COMMA.newParser())
                 .ambiguous();
         if (ambiguous != null) {
-            throw new MappingException(ambiguous + " could have a decimal comma or a thousands separator" + remedy);
+            throw new MappingException(ambiguous + " could have a decimal mark or a thousands separator" + remedy);
         }
         return null;
     }
@@ -209,7 +215,9 @@ final class ColumnTypes {
                     : null;
             if (shortYear != null) {
                 throw new MappingException(shortYear + " has no century, so its year would be from "
-                        + DateOrder.FIRST_SHORT_YEAR + " to " + (DateOrder.FIRST_SHORT_YEAR + 99) + remedy);
+                        + DateOrder.FIRST_SHORT_YEAR + " to " + (DateOrder.FIRST_SHORT_YEAR + 99)
+                        + "; accept that with --date-order " + order.name().toLowerCase(Locale.ROOT)
+                        + ", or keep dates as written with --date-order text");
             }
         }
         return order;

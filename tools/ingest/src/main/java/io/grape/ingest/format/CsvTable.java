@@ -4,6 +4,7 @@ import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.reader.CsvRecordHandler;
 import io.grape.mapping.MappingException;
+import io.grape.mapping.MappingOptions;
 import io.grape.mapping.SchemaInference;
 import io.grape.mapping.Values;
 import io.grape.model.Vector;
@@ -34,6 +35,7 @@ final class CsvTable implements Table {
     private static final String END_MARKER = "end";
 
     private final OpenFile file;
+    private final CsvDialect dialect;
     private final List<String> inferredHeader;
     private final Iterator<CsvRecord> records;
     private final ArrayDeque<CsvRecord> sample = new ArrayDeque<>();
@@ -51,7 +53,8 @@ final class CsvTable implements Table {
 
     CsvTable(OpenFile file, char usualSeparator, ReadOptions options) throws IOException {
         this.file = file;
-        this.records = open(file, CsvDialect.detect(file, usualSeparator));
+        this.dialect = CsvDialect.detect(file, usualSeparator);
+        this.records = open(file, dialect);
         long bytes = 0;
         CsvRecord record;
         while (sample.size() <= SourceFile.SAMPLE_ROWS
@@ -61,7 +64,7 @@ final class CsvTable implements Table {
             bytes += SourceFile.heapBytes(record.getFields());
         }
         if (!Boolean.FALSE.equals(options.header())) {
-            skipTitle();
+            skipTitle(options.columns());
         }
         List<String> first = sample.isEmpty() ? List.of() : sample.getFirst().getFields();
         List<String> stripped = first.stream().map(String::strip).toList();
@@ -105,15 +108,22 @@ final class CsvTable implements Table {
                 .contains(dialect.separator() + " " + dialect.quote());
     }
 
-    /** Drops the rows above a header that are clearly narrower than the table. R's header lacks one name. */
-    private void skipTitle() {
+    /**
+     * Drops the rows above a header that names an id, a vector or a text. Above any other header, they must be clearly narrower than the table,
+     * because R's header lacks one name.
+     */
+    private void skipTitle(MappingOptions columns) {
         List<CsvRecord> rows = List.copyOf(sample);
         int[] widths = rows.stream().mapToInt(row -> width(row.getFields())).toArray();
         int[] sorted = Arrays.stream(widths).filter(width -> width > 0).sorted().toArray();
         int usual = sorted.length == 0 ? 0 : sorted[sorted.length * 3 / 4];
         int narrow = usual > 2 ? usual - 2 : usual - 1;
-        int count =
-                (int) Arrays.stream(widths).takeWhile(width -> width <= narrow).count();
+        int count = IntStream.range(0, Math.min(rows.size(), MAX_TITLE_ROWS + 1))
+                .filter(i -> widths[i] > narrow && namesARole(rows.get(i).getFields(), columns))
+                .findFirst()
+                .orElse((int) Arrays.stream(widths)
+                        .takeWhile(width -> width <= narrow)
+                        .count());
         if (count == 0 || count > MAX_TITLE_ROWS || count >= rows.size() - 1) {
             return;
         }
@@ -123,6 +133,16 @@ final class CsvTable implements Table {
         } else {
             rows.subList(0, count).reversed().forEach(sample::addFirst);
         }
+    }
+
+    private static boolean namesARole(List<String> cells, MappingOptions columns) {
+        return cells.stream().map(String::strip).noneMatch(cell -> isNumeric(cell) || cell.startsWith("["))
+                && cells.stream()
+                        .map(String::strip)
+                        .anyMatch(cell -> SchemaInference.isIdName(cell)
+                                || SchemaInference.isVectorName(cell)
+                                || cell.equals(columns.idColumn())
+                                || cell.equals(columns.textColumn()));
     }
 
     /** Returns the number of cells up to the last one that is not blank. */
@@ -272,6 +292,11 @@ final class CsvTable implements Table {
                 ? List.of()
                 : List.of(
                         "title    " + titleRows + (titleRows == 1 ? " row" : " rows") + " above the header, not read");
+    }
+
+    @Override
+    public boolean suggestsDecimalComma() {
+        return dialect.separator() == ';';
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.grape.ingest.format;
 
 import com.github.luben.zstd.ZstdInputStream;
 import com.google.common.io.ByteSource;
+import de.siegmar.fastcsv.reader.CsvParseException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.jhdf.exceptions.UnsupportedHdfException;
@@ -135,6 +136,9 @@ final class OpenFile implements AutoCloseable {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CharacterCodingException) {
                 return unsupported("the text is not UTF-8; save it as 'CSV UTF-8', or convert it with iconv");
+            }
+            if (cause instanceof CsvParseException && cause.getCause() instanceof CsvParseException reason) {
+                return corrupt(cause.getMessage() + ": " + reason.getMessage() + "; check the quotes in that row");
             }
             if (cause instanceof UnsupportedHdfException) {
                 return unsupported(cause.getMessage()

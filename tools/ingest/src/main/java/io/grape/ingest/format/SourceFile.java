@@ -84,7 +84,10 @@ record SourceFile(
                 Map<String, Object> partition = partition(name);
                 // An export or a list of words must come back as it is.
                 ColumnTypes types = new ColumnTypes(
-                        declared != null || format.hasWords() ? List.of() : sample, options, format.isUntyped());
+                        declared != null || format.hasWords() ? List.of() : sample,
+                        options,
+                        format.isUntyped(),
+                        table.suggestsDecimalComma());
                 sample.forEach(types.newConverter().andThen(row -> partition.forEach(row::putIfAbsent)));
                 CollectionSchema schema =
                         declared == null ? null : SchemaCodec.decodeDescription(Trees.fromJson(declared));
@@ -115,7 +118,8 @@ record SourceFile(
                         hasExportedKeys && declared != null ? ExportFile.emptyKeys(declared) : List.of(),
                         columns.vectorColumns().isEmpty() ? schema : null,
                         metric(format, file, path),
-                        Stream.concat(table.notes().stream(), types.describe().stream())
+                        Stream.of(table.notes(), types.describe(), describeMissingIds(sample, mapping))
+                                .flatMap(List::stream)
                                 .toList());
             } catch (MappingException ambiguous) {
                 throw file.needsOption(String.valueOf(ambiguous.getMessage()));
@@ -152,6 +156,17 @@ record SourceFile(
                 ? ""
                 : " of shard key " + JsonValues.tree(row.get(mapping.shardKeyColumn()));
         return id == null ? null : id + key;
+    }
+
+    private static List<String> describeMissingIds(List<Map<String, @Nullable Object>> sample, ColumnMapping mapping) {
+        String column = mapping.idColumn();
+        long missing = column == null
+                ? 0
+                : sample.stream().filter(row -> row.get(column) == null).count();
+        return missing == 0
+                ? List.of()
+                : List.of("no id    " + missing + " of the first " + sample.size()
+                        + " rows; they become new points again whenever the file has changed");
     }
 
     private static MappingOptions withWordIds(MappingOptions given) {

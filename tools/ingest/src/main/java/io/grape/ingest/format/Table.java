@@ -70,6 +70,11 @@ interface Table {
         return unread().isEmpty() ? List.of() : List.of("other datasets, not read: " + String.join(", ", unread()));
     }
 
+    /** Returns whether the file is saved as in countries that write a decimal comma. */
+    default boolean suggestsDecimalComma() {
+        return false;
+    }
+
     /** Returns a row with one column. */
     static Map<String, @Nullable Object> row(String column, @Nullable Object value) {
         Map<String, @Nullable Object> row = new LinkedHashMap<>(4);
