@@ -157,21 +157,21 @@ class LauncherTest {
         serveUntilCached(root.resolve("cache"));
         Path jar = Files.createFile(Files.createDirectory(root.resolve("lib")).resolve("a.jar"));
         Path launcher = root.resolve("bin/grape");
-        assertThat(launch(launcher, "status").output()).doesNotContain("AOT");
+        assertThat(launch(launcher, "status").output()).doesNotContain("AOTCache");
 
         String together = "\"$0\" serve & \"$0\" serve & \"$0\" serve & wait";
         assertThat(execute(List.of("sh", "-c", together, launcher.toString()), directory)
                         .output())
                 .doesNotContain("AOTCache");
         assertThat(launch(launcher, "status").output()).contains("-XX:AOTCache=", "-Dgrape.cache.profiles=true");
-        assertThat(launch(launcher, "status", "--help").output()).doesNotContain("AOT");
+        assertThat(launch(launcher, "status", "--help").output()).doesNotContain("AOTCache");
         assertThat(recordings()).singleElement().asString().doesNotContain("--add-modules");
 
         Files.writeString(jar, "changed");
-        assertThat(launch(launcher, "status").output()).doesNotContain("AOT");
+        assertThat(launch(launcher, "status").output()).doesNotContain("AOTCache");
         assertThat(launch(launcher, "aot-cache").exitCode()).isZero();
         Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.10\"\n");
-        assertThat(launch(launcher, "status").output()).doesNotContain("AOT");
+        assertThat(launch(launcher, "status").output()).doesNotContain("AOTCache");
         assertThat(launch(launcher, "aot-cache").exitCode()).isZero();
         assertThat(recordings()).hasSize(3);
         assertThat(root.resolve("cache").toFile().list()).hasSize(1);

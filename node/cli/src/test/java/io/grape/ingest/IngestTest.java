@@ -561,7 +561,9 @@ class IngestTest {
     @Test
     void mismatchedCheckpointIsRejectedUnlessRestarting() throws IOException {
         Path file = Files.write(directory.resolve("other.fvecs"), InputFiles.fvecs(rows(10)));
-        IngestCheckpoint.initial("another", 5).save(directory.resolve("other.fvecs.other.ingest"));
+        IngestCheckpoint.initial("another", 5)
+                .advance(new IngestCheckpoint.Boundary(1, 1, 0, 0, ""), 0)
+                .save(directory.resolve("other.fvecs.other.ingest"));
         assertThat(ingest(file, "other", "--create")).isEqualTo(ExitCode.CONFIGURATION);
         assertThat(err.toString()).contains("--restart");
         assertThat(ingest(file, "other", "--restart")).as("%s", err).isEqualTo(ExitCode.OK);
