@@ -432,6 +432,26 @@ public final class PointStore implements AutoCloseable {
     }
 
     /**
+     * Begins a view at an earlier state. The caller must close it. A state before the {@link #oldestSequence} is incomplete, and only
+     * {@link PastRows} can read it.
+     */
+    public StoreView viewAt(long earlierSequence) {
+        MappedView view = new MappedView(this);
+        try {
+            view.beginAt(earlierSequence, rows.files().columns());
+            return view;
+        } catch (RuntimeException failure) {
+            view.close();
+            throw failure;
+        }
+    }
+
+    /** Returns the sequence number of the earliest state that no compaction has affected. */
+    public long oldestSequence() {
+        return rows.oldestSequence();
+    }
+
+    /**
      * Attaches a graph index to a dense column and returns its indexer. A column has no graph by default. May be
      * called from any thread, but at most once per column.
      *

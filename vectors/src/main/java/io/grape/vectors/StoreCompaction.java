@@ -166,7 +166,7 @@ public final class StoreCompaction {
         return Math.max(COPY_COST, row.encodedLength() / BYTES_PER_COST);
     }
 
-    private static long sequenceOf(RecordTable records, int index) {
+    static long sequenceOf(RecordTable records, int index) {
         return index < records.count() ? records.get(index, StoreFiles.SEQUENCE) : Long.MAX_VALUE;
     }
 

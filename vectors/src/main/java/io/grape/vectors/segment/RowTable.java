@@ -292,6 +292,28 @@ public final class RowTable implements AutoCloseable {
         return hasVectors;
     }
 
+    /** Returns the sequence number at which the version began that a revision has replaced. */
+    public long sequenceBeforeRevision(int revision) {
+        return field(recordBefore(revision), SEQUENCE);
+    }
+
+    /** Resets {@code target} to the version that a revision has replaced, without its dense vectors. */
+    public void readBeforeRevision(int revision, Row target) {
+        int row = (int) revisions.get(revision, ROW);
+        long record = recordBefore(revision);
+        readRecord(record, row, target);
+        for (StoredColumn column : files.columns()) {
+            if (column.dense() == null) {
+                readBlob(files.vectorRecord(record, row), row, column.id(), target);
+            }
+        }
+    }
+
+    private long recordBefore(int revision) {
+        int previous = (int) revisions.get(revision, PREVIOUS_REVISION);
+        return previous < 0 ? rows.verify((int) revisions.get(revision, ROW)) : revisions.verify(previous);
+    }
+
     @HotPath
     private Row readRecord(long record, int row, Row target) {
         readBlob(record, row, Row.PAYLOAD, files.readId(row, target));
