@@ -1,5 +1,6 @@
 """Tests Grape's own methods, and text ids."""
 
+import time
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
 from importlib import metadata
@@ -110,3 +111,19 @@ def test_texts_and_shard_keys_are_not_taken_for_ids(grape_client):
     assert grape_client.get_point(NAME, "a", shard_key="bob").payload["owner"] == "bob"
     with pytest.raises(ValueError, match="shard_key"):
         grape_client.get_point(NAME, "a")
+
+
+def test_earlier_time_is_read_copied_and_rewound_to(client):
+    client.upsert(NAME, [point("a", n=1), point("b", n=1)])
+    last = client.history(NAME).latest
+    while (before := client.history(NAME).latest) == last:
+        time.sleep(0.1)
+    client.delete(NAME, ["a"])
+
+    assert client.history(NAME, since=before).changes[-1].deleted == 1
+    assert client.to_arrow(NAME, at=before.astimezone().replace(tzinfo=None)).num_rows == 2
+    assert client.rewind(NAME, before, dry_run=True) == (1, 0, 0, 0, None)
+    assert client.rewind(NAME, before, where="n = 1").undo_time > before
+    assert client.count(NAME).count == 2
+    with pytest.raises(grapedb.GrapeError, match="reaches from"):
+        client.copy_collection(NAME, "old", at="2 hours ago")

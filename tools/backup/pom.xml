@@ -17,6 +17,7 @@
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-engine</artifactId></dependency>
         <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
         <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>

@@ -12,14 +12,17 @@ from grapedb._node import GrapeError, Node, RejectedRows
 
 if TYPE_CHECKING:
     from grapedb._client import Client, RemoteClient
-    from grapedb._features import DroppedCollection, GrapeClient, LoadResult
+    from grapedb._features import Changes, DroppedCollection, GrapeClient, History, LoadResult, RewindResult
 
 __all__ = [
     "Client",
+    "Changes",
     "DroppedCollection",
     "GrapeClient",
     "GrapeError",
+    "History",
     "LoadResult",
+    "RewindResult",
     "Node",
     "RejectedRows",
     "RemoteClient",
@@ -71,6 +74,6 @@ def start(path: str | os.PathLike[str] | None = None, *, config: Mapping[str, An
 def __getattr__(name: str) -> Any:
     if name in ("Client", "RemoteClient"):
         return getattr(importlib.import_module("grapedb._client"), name)
-    if name in ("DroppedCollection", "GrapeClient", "LoadResult"):
+    if name in ("Changes", "DroppedCollection", "GrapeClient", "History", "LoadResult", "RewindResult"):
         return getattr(importlib.import_module("grapedb._features"), name)
     raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

@@ -6,7 +6,7 @@ import inspect
 import json
 import tempfile
 from collections.abc import Collection, Sequence
-from datetime import datetime
+from datetime import datetime, timezone
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 from urllib.parse import quote
@@ -27,6 +27,7 @@ if TYPE_CHECKING:
 PointId = int | str | UUID
 Points = PointId | Sequence[PointId] | models.Filter
 ShardKey = int | str
+Time = datetime | str
 Where = models.Filter | str | None
 
 _VERSION_MISMATCH = 412
@@ -49,10 +50,36 @@ class DroppedCollection(NamedTuple):
     kept_until: datetime
 
 
+class Changes(NamedTuple):
+    """The points that changed in one period. ``time`` is the last time before that."""
+
+    time: datetime
+    written: int
+    deleted: int
+
+
+class History(NamedTuple):
+    """The times at which a collection can be read, and when its points changed."""
+
+    earliest: datetime
+    latest: datetime
+    changes: list[Changes]
+
+
+class RewindResult(NamedTuple):
+    """The numbers of points that :meth:`GrapeClient.rewind` has changed. A rewind to ``undo_time`` undoes that."""
+
+    restored: int
+    reverted: int
+    deleted: int
+    expired: int
+    undo_time: datetime | None
+
+
 class GrapeClient(QdrantClient):
     """A ``QdrantClient`` with Grape's own features, which accepts any text as a point id.
 
-    Writes have been applied when they return. Copies, purges and tables raise :class:`GrapeError`, and all other methods raise
+    Writes have been applied when they return. Copies, rewinds, purges and tables raise :class:`GrapeError`, and all other methods raise
     what ``QdrantClient`` raises over REST.
     """
 
@@ -96,20 +123,52 @@ class GrapeClient(QdrantClient):
 
     def list_dropped_collections(self) -> list[DroppedCollection]:
         """Returns the dropped collections that are still kept."""
-
-        def time(text: str) -> datetime:
-            return datetime.fromisoformat(text.replace("Z", "+00:00"))
-
         dropped = self._request("GET", "grape/v1", "dropped")
-        return [DroppedCollection(each["name"], each["points"], time(each["dropped_at"]), time(each["kept_until"])) for each in dropped]
+        return [DroppedCollection(each["name"], each["points"], _time(each["dropped_at"]), _time(each["kept_until"])) for each in dropped]
 
     def undrop_collection(self, collection_name: str, *, new_name: str | None = None) -> None:
         """Brings back the latest dropped collection of a name. With a new name, it has no aliases."""
         self._request("POST", "grape/v1/collections", collection_name, "/undrop", params={} if new_name is None else {"as": new_name})
 
-    def copy_collection(self, source: str, target: str, *, where: Where = None, shard_key: ShardKey | list[ShardKey] | None = None) -> None:
-        """Copies one instant of a collection to a new one. ``where`` is a filter, or an expression such as ``"year < 2000"``."""
-        self._run_on_points("collection copy", {}, [source, target], where, shard_key)
+    def copy_collection(
+        self, source: str, target: str, *, where: Where = None, shard_key: ShardKey | list[ShardKey] | None = None, at: Time | None = None
+    ) -> None:
+        """Copies one instant of a collection to a new one.
+
+        Args:
+            where: A filter, or an expression such as ``"year < 2000"``.
+            at: An earlier time, as a datetime or as text such as ``"10 minutes ago"``.
+        """
+        self._run_on_points("collection copy", {"at": _time_argument(at)}, [source, target], where, shard_key)
+
+    def history(self, collection_name: str, *, since: Time | None = None) -> History:
+        """Returns the earlier times that can be read, and the changes in about 150 periods. With ``since``, these are shorter."""
+        params = {} if since is None else {"since": _time_argument(since)}
+        result = self._request("GET", "grape/v1/collections", collection_name, "/history", params=params)
+        changes = [Changes(_time(each["time"]), each["written"], each["deleted"]) for each in result["changes"]]
+        return History(_time(result["from"]), _time(result["until"]), changes)
+
+    def rewind(
+        self,
+        collection_name: str,
+        to: Time,
+        *,
+        where: Where = None,
+        shard_key: ShardKey | list[ShardKey] | None = None,
+        only_missing: bool = False,
+        dry_run: bool = False,
+    ) -> RewindResult:
+        """Restores, reverts and deletes points until they are as they were at an earlier time. It can be repeated after a failure.
+
+        Args:
+            where: Selects the points that match it now or did then.
+            only_missing: Brings back deleted points, and changes no other.
+            dry_run: Only counts the points that would change.
+        """
+        options = {"to": _time_argument(to), "only_missing": only_missing, "dry_run": dry_run, "yes": not dry_run}
+        result = self._run_on_points("collection rewind", options, [collection_name], where, shard_key)
+        undo_time = None if result["undo_time"] is None else _time(result["undo_time"])
+        return RewindResult(result["restored"], result["reverted"], result["deleted"], result["expired"], undo_time)
 
     def purge(self, collection_name: str) -> None:
         """Erases a collection's deleted data, and dropped collections of its name, from every node. Ends all change feeds."""
@@ -168,14 +227,16 @@ class GrapeClient(QdrantClient):
         fields: Collection[str] | None = None,
         with_vectors: bool = True,
         shard_key: ShardKey | list[ShardKey] | None = None,
+        at: Time | None = None,
     ) -> pyarrow.Table:
         """Returns one instant of a collection, with a column for the id, each vector and each payload field.
 
         Args:
             where: A filter, or an expression such as ``"year < 2000"``.
             fields: The top-level payload fields to return. Default: all.
+            at: An earlier time, as in :meth:`copy_collection`.
         """
-        return self._read(collection_name, where, fields, with_vectors, shard_key)[0]
+        return self._read(collection_name, where, fields, with_vectors, shard_key, at)[0]
 
     def to_pandas(
         self,
@@ -185,11 +246,12 @@ class GrapeClient(QdrantClient):
         fields: Collection[str] | None = None,
         with_vectors: bool = True,
         shard_key: ShardKey | list[ShardKey] | None = None,
+        at: Time | None = None,
     ) -> pandas.DataFrame:
         """Like :meth:`to_arrow`. A dense vector is a NumPy array."""
         from grapedb import _tables
 
-        return _tables.to_pandas(*self._read(collection_name, where, fields, with_vectors, shard_key))
+        return _tables.to_pandas(*self._read(collection_name, where, fields, with_vectors, shard_key, at))
 
     def to_polars(
         self,
@@ -199,11 +261,12 @@ class GrapeClient(QdrantClient):
         fields: Collection[str] | None = None,
         with_vectors: bool = True,
         shard_key: ShardKey | list[ShardKey] | None = None,
+        at: Time | None = None,
     ) -> polars.DataFrame:
         """Like :meth:`to_arrow`."""
         import polars
 
-        return polars.DataFrame(self._read(collection_name, where, fields, with_vectors, shard_key)[0])
+        return polars.DataFrame(self._read(collection_name, where, fields, with_vectors, shard_key, at)[0])
 
     def _named_vectors(self, collection_name: str, columns: list[str]) -> list[str] | None:
         """Returns the columns that are named after vectors of the collection, as those of a table that was read from it are."""
@@ -214,20 +277,21 @@ class GrapeClient(QdrantClient):
             return None
         return [f"{name}={name or 'vector'}" for name in names if not name or name in columns]
 
-    def _read(self, name: str, where: Where, fields: Collection[str] | None, with_vectors: bool, shard_key: Any) -> tuple[Any, list[str]]:
+    def _read(
+        self, name: str, where: Where, fields: Collection[str] | None, with_vectors: bool, shard_key: Any, at: Time | None
+    ) -> tuple[Any, list[str]]:
         from grapedb import _tables
 
         with tempfile.TemporaryDirectory(prefix="grapedb-") as directory:
             file = Path(directory, "export.parquet")
-            self._run_on_points("export", {"collection": name}, [str(file)], where, shard_key)
+            self._run_on_points("export", {"collection": name, "at": _time_argument(at)}, [str(file)], where, shard_key)
             return _tables.read(file, [fields] if isinstance(fields, str) else fields, with_vectors)
 
-    def _run_on_points(self, command: str, options: dict[str, Any], operands: list[str], where: Where, shard_key: Any) -> None:
+    def _run_on_points(self, command: str, options: dict[str, Any], operands: list[str], where: Where, shard_key: Any) -> Any:
         options = {**options, "shard_key": _key_arguments(shard_key)}
         if where is None or isinstance(where, str):
-            _command.run(self, command, {**options, "where": where}, operands)
-        else:
-            _command.run(self, command, {**options, "filter": "-"}, operands, json.dumps(_json(where)))
+            return _command.run(self, command, {**options, "where": where}, operands)
+        return _command.run(self, command, {**options, "filter": "-"}, operands, json.dumps(_json(where)))
 
     def _change(self, kind: str, collection_name: str, points: Any, change: dict[str, Any], shard_key: ShardKey | None) -> None:
         if isinstance(points, models.Filter):
@@ -255,6 +319,15 @@ class GrapeClient(QdrantClient):
 
 def _json(model: Any) -> Any:
     return json.loads(jsonable_encoder(_ids.convert(model)))
+
+
+def _time(text: str) -> datetime:
+    return datetime.fromisoformat(text.replace("Z", "+00:00"))
+
+
+def _time_argument(time: Time | None) -> str | None:
+    """As everywhere in Python, a datetime without a zone is local."""
+    return time.astimezone(timezone.utc).isoformat() if isinstance(time, datetime) else time
 
 
 def _key_arguments(keys: ShardKey | list[ShardKey] | None) -> list[str] | None:

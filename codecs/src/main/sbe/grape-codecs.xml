@@ -1188,6 +1188,49 @@
         <field name="pinIndex" id="13" type="int64" description="As in PinReply"/>
         <data name="omittedShards" id="14" type="varDataEncoding" description="Bitmap of the shards that are read from another group"/>
     </sbe:message>
+    <sbe:message name="ExportPastRows" id="653" description="An ExportRows that reads an earlier time; fails with COMPACTED if the replica does not have it">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
+        <field name="from" id="4" type="pointId" description="First id of the range"/>
+        <field name="until" id="5" type="pointId" description="First id after the range; 0 = no end"/>
+        <field name="collectionId" id="6" type="int32" description="Collection id"/>
+        <field name="groupId" id="7" type="int32" description="Target group; may be null if there is one data group"/>
+        <field name="timeoutMs" id="8" type="int32" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <field name="pageBytes" id="9" type="int32" description="Approximate size of the rows of all groups together, up to 16 MiB"/>
+        <field name="consistency" id="10" type="Consistency" description="Consistency level"/>
+        <field name="withRows" id="11" type="BooleanType" description="Whether to return the rows as well as their count and digest"/>
+        <field name="second" id="12" type="int64" description="The time, in seconds since the epoch"/>
+        <data name="omittedShards" id="13" type="varDataEncoding" description="Bitmap of the shards that are read from another group"/>
+    </sbe:message>
+    <sbe:message name="MarkTime" id="650" description="Logs the leader's time in a data group, which makes its history final up to that time">
+        <field name="sessionId" id="1" type="int64" description="Session id; -1 if the leader proposes it before a change of the catalog or the shards"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="timeMs" id="3" type="int64" description="Set by the leader: its time, in ms since the epoch"/>
+        <field name="groupId" id="4" type="int32" description="Target group; may be null if there is one data group"/>
+    </sbe:message>
+    <sbe:message name="ReadHistory" id="651" description="Asks a replica which earlier times of a collection it has">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION, usually that of a MarkTime"/>
+        <field name="second" id="4" type="int64" description="The time whose definition to return, in seconds since the epoch; 0 returns the changes instead"/>
+        <field name="collectionId" id="5" type="int32" description="Collection id"/>
+        <field name="groupId" id="6" type="int32" description="Target group; may be null if there is one data group"/>
+        <field name="timeoutMs" id="7" type="int32" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <field name="consistency" id="8" type="Consistency" description="Consistency level"/>
+    </sbe:message>
+    <sbe:message name="HistoryReply" id="652" description="A replica's history of one collection; times are in seconds since the epoch">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="untilSecond" id="3" type="int64" description="The latest time that can be read"/>
+        <field name="isComplete" id="4" type="BooleanType" description="Whether no other replica can have an earlier time"/>
+        <group name="ownership" id="5" dimensionType="groupSizeEncoding" description="The group's shards from the earliest time that can be read; empty if history is off">
+            <field name="fromSecond" id="6" type="int64" description="The first time at which the group had these shards"/>
+            <data name="shards" id="7" type="varDataEncoding" description="Their bitmap, lowest bit first"/>
+        </group>
+        <data name="changes" id="8" type="varDataEncoding" description="Three int64 for each period with changes: its first second, and the points written and deleted"/>
+        <data name="definition" id="9" type="varDataEncoding" description="The catalog entry at the requested time as JSON, or nothing"/>
+    </sbe:message>
     <sbe:message name="ExportedRows" id="361" description="The body of the QueryReply to ExportRows">
         <field name="next" id="1" type="pointId" description="First id in the range that did not fit; 0 = none"/>
         <field name="digest" id="2" type="int64" description="Sum of the digests of the rows"/>

@@ -457,6 +457,32 @@ test('restores through an alias, and lists the snapshots of a dropped collection
   await useKey(adminKey);
 });
 
+test('shows the history, and rewinds to before a bar', async () => {
+  const path = '/grape/v1/collections/past/history';
+  await send('PUT', '/collections/past', '{"vectors": {}}');
+  const { from } = await result('GET', path);
+  const awaitTimeAfter = async (time) => {
+    while ((await result('GET', path)).until <= time) await page.waitForTimeout(100);
+  };
+  await awaitTimeAfter(from);
+  await send('PUT', '/collections/past/points', JSON.stringify({ points: [1, 2, 3].map((id) => ({ id, vector: {} })) }));
+  await awaitTimeAfter((await result('GET', path)).until);
+  await send('POST', '/collections/past/points/delete', '{"points": [1, 2]}');
+  await page.goto(`${url}/dashboard#/collections?name=past`);
+  await open('Its history');
+  await page.getByRole('button', { name: /0 written, 2 deleted/ }).click();
+  await screenshot('history');
+  await button('Copy').click();
+  await answer('Copy', 'Copy');
+  await see('Copied 3 points to "past-before"');
+  await button('Preview rewind').click();
+  await see('2 points restored, 0 reverted and 0 deleted', dialog('Rewind'));
+  await screenshot('rewind');
+  await answer('Rewind', 'Rewind');
+  await see('To undo this');
+  await send('DELETE', '/collections/past-before');
+});
+
 test('explains the partial collection of an interrupted restore', async () => {
   await page.route('**/grape/v1/collections', async (route) => {
     const json = await (await route.fetch()).json();

@@ -9,6 +9,7 @@ import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.codecs.Operation;
 import io.grape.codecs.PublishRequest;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -74,6 +75,15 @@ public final class BulkClient {
      */
     public <T> T atOneInstant(CollectionInfo collection, BiFunction<CollectionInfo, RowTransfer, T> reader) {
         return new CollectionInstant(router, collection, Retries.DEFAULT).read(reader);
+    }
+
+    /**
+     * Returns a collection as it was at the start of a second.
+     *
+     * @throws io.grape.codecs.GrapeException with {@code BAD_REQUEST} if its {@linkplain CollectionClient#history history} lacks that time
+     */
+    public PastCollection atTime(CollectionInfo collection, Instant time) {
+        return PastCollection.open(router, collection, time);
     }
 
     /** Returns the API with which backups read and write the stored form of a collection's points. */

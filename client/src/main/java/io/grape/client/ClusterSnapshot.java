@@ -1,12 +1,10 @@
 package io.grape.client;
 
-import io.grape.client.RowTransfer.GroupPage;
 import io.grape.client.admin.NodeStatus;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.internal.call.CatalogClient;
 import io.grape.client.internal.call.GroupPin;
 import io.grape.client.internal.routing.ClientRequest;
-import io.grape.client.internal.routing.ExportRange;
 import io.grape.client.internal.routing.FutureReply;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
@@ -14,10 +12,7 @@ import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.ErrorDetails;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PinAction;
-import io.grape.codecs.sbe.QueryReplyDecoder;
-import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.BitSet;
 import java.util.List;
@@ -26,12 +21,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
 
 /**
  * All collections of a cluster at one instant, in their stored form; see docs/design/durability.md#one-instant. Obtain an instance from
@@ -57,17 +50,6 @@ public final class ClusterSnapshot implements AutoCloseable {
             Thread.ofPlatform().name("grape-snapshot").daemon().factory());
     private Map<Integer, BitSet> omittedShards = Map.of();
     private List<CollectionInfo> collections = List.of();
-
-    /** The rows of a shard key are in one group, so the other groups would send the same page until that key ends. */
-    private record CachedPage(ExportRange range, GroupPage page) {
-        boolean answers(ExportRange next) {
-            return range.withRows()
-                    && next.equals(new ExportRange(next.from(), range.until(), range.pageBytes(), true))
-                    && next.from().compareTo(range.from()) >= 0
-                    && (page.rows().isEmpty()
-                            || next.from().compareTo(page.rows().getFirst().id()) <= 0);
-        }
-    }
 
     private ClusterSnapshot(RequestRouter router) {
         this.router = router;
@@ -163,7 +145,7 @@ public final class ClusterSnapshot implements AutoCloseable {
         return request.toGroup(groupId).toNode(RequestSlot.LEADER);
     }
 
-    private static <T> Map<Integer, T> awaitAll(Map<Integer, CompletableFuture<T>> replies) {
+    static <T> Map<Integer, T> awaitAll(Map<Integer, CompletableFuture<T>> replies) {
         try {
             Map<Integer, T> results = new TreeMap<>();
             replies.forEach((groupId, reply) -> results.put(groupId, FutureReply.await(reply)));
@@ -193,37 +175,17 @@ public final class ClusterSnapshot implements AutoCloseable {
 
     /** Returns a reader of one of the {@link #collections}, even if that has since been changed or dropped. */
     public RowTransfer rows(CollectionInfo collection) {
-        Map<Integer, CachedPage> cache = new ConcurrentHashMap<>();
-        return new RowTransfer(router, collection, range -> export(collection, range, cache));
-    }
-
-    private List<GroupPage> export(CollectionInfo collection, ExportRange range, Map<Integer, CachedPage> cache) {
-        router.checkNotPollingThread();
-        Map<Integer, CompletableFuture<GroupPage>> replies = new TreeMap<>();
-        omittedShards.forEach((groupId, omitted) -> {
-            CachedPage cached = cache.get(groupId);
-            if (cached != null && cached.answers(range)) {
-                replies.put(groupId, CompletableFuture.completedFuture(cached.page()));
-            } else {
-                long index = Objects.requireNonNull(pins.get(groupId)).index();
-                ClientRequest request =
-                        router.request().exportPinnedRows(collection, range, pinId, index, omitted.toByteArray());
-                replies.put(
-                        groupId,
-                        router.call(toLeader(request, groupId), (buffer, offset, at) -> decodePage(buffer, offset)));
-            }
-        });
-        Map<Integer, GroupPage> pages = awaitAll(replies);
-        pages.forEach((groupId, page) -> cache.put(groupId, new CachedPage(range, page)));
-        return List.copyOf(pages.values());
-    }
-
-    private static GroupPage decodePage(DirectBuffer buffer, int offset) {
-        var reply = new QueryReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-        reply.skipSealedShards();
-        byte[] body = new byte[reply.bodyLength()];
-        reply.getBody(body, 0, body.length);
-        return GroupPage.decode(ByteBuffer.wrap(body));
+        GroupPages pages = new GroupPages(router);
+        return new RowTransfer(
+                router,
+                collection,
+                range -> pages.read(range, omittedShards.keySet(), groupId -> {
+                    long index = Objects.requireNonNull(pins.get(groupId)).index();
+                    byte[] omitted =
+                            Objects.requireNonNull(omittedShards.get(groupId)).toByteArray();
+                    return toLeader(
+                            router.request().exportPinnedRows(collection, range, pinId, index, omitted), groupId);
+                }));
     }
 
     /** Releases the snapshot. Groups that cannot be reached release it by themselves, so this does not fail. */

@@ -4,6 +4,7 @@ import io.grape.client.admin.CompactionResult;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Consistency;
 import io.grape.client.collection.CountResult;
+import io.grape.client.collection.History;
 import io.grape.client.collection.QueryOutcome;
 import io.grape.client.collection.QueryResult;
 import io.grape.client.collection.ScrollPage;
@@ -441,6 +442,11 @@ public final class CollectionClient {
      */
     public CollectionInfo rename(String name) {
         return binding.remember(client.catalog().rename(binding.resolve(), name));
+    }
+
+    /** Returns the earlier times at which the collection can be read, and when its points changed. */
+    public History history() {
+        return ClusterHistory.read(router, describe(), 0).toHistory();
     }
 
     /**

@@ -13,14 +13,17 @@ import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.DropCollectionDecoder;
 import io.grape.codecs.sbe.EmbedDecoder;
 import io.grape.codecs.sbe.EmbedReplyDecoder;
+import io.grape.codecs.sbe.ExportPastRowsDecoder;
 import io.grape.codecs.sbe.ExportPinnedRowsDecoder;
 import io.grape.codecs.sbe.ExportRowsDecoder;
 import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.GetReplyDecoder;
+import io.grape.codecs.sbe.HistoryReplyDecoder;
 import io.grape.codecs.sbe.ImportRowsDecoder;
 import io.grape.codecs.sbe.JoinClusterDecoder;
 import io.grape.codecs.sbe.JoinReplyDecoder;
 import io.grape.codecs.sbe.ListCollectionsDecoder;
+import io.grape.codecs.sbe.MarkTimeDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MoveShardDecoder;
 import io.grape.codecs.sbe.PinReplyDecoder;
@@ -32,6 +35,7 @@ import io.grape.codecs.sbe.PurgeReplyDecoder;
 import io.grape.codecs.sbe.QueryDecoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
 import io.grape.codecs.sbe.ReadChangesDecoder;
+import io.grape.codecs.sbe.ReadHistoryDecoder;
 import io.grape.codecs.sbe.RebalanceReplyDecoder;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.codecs.sbe.RebuildCollectionDecoder;
@@ -137,6 +141,30 @@ public enum Operation {
             Kind.READ,
             Role.READ,
             Routing.ALL_SHARDS,
+            Merge.NONE),
+    /** Like {@link #EXPORT_ROWS}, at an earlier time. The client addresses each group. */
+    EXPORT_PAST_ROWS(
+            ExportPastRowsDecoder.TEMPLATE_ID,
+            QueryReplyDecoder.TEMPLATE_ID,
+            Kind.READ,
+            Role.READ,
+            Routing.ALL_SHARDS,
+            Merge.NONE),
+    /** Reports which earlier times of a collection one replica has. */
+    READ_HISTORY(
+            ReadHistoryDecoder.TEMPLATE_ID,
+            HistoryReplyDecoder.TEMPLATE_ID,
+            Kind.READ,
+            Role.READ,
+            Routing.DATA_GROUP,
+            Merge.NONE),
+    /** Makes a group's history final up to now. It enters the log, but changes no replicated state. */
+    MARK_TIME(
+            MarkTimeDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.INLINE,
+            Role.READ,
+            Routing.DATA_GROUP,
             Merge.NONE),
     /** Pins a group's state for a backup. It enters the log, but changes no replicated state. */
     CHANGE_PIN(
@@ -492,7 +520,11 @@ public enum Operation {
     /** Returns the {@link FeatureVersion} that the receiving group must have activated. */
     @HotPath
     public int minFeatureVersion() {
-        return this == EMBED || this == RECORD_MODEL ? FeatureVersion.V5 : FeatureVersion.BASELINE;
+        return switch (this) {
+            case EXPORT_PAST_ROWS, READ_HISTORY, MARK_TIME -> FeatureVersion.V6;
+            case EMBED, RECORD_MODEL -> FeatureVersion.V5;
+            default -> FeatureVersion.BASELINE;
+        };
     }
 
     /** Returns which groups receive the request. */
@@ -502,7 +534,12 @@ public enum Operation {
 
     /** Returns whether overload may reject the operation: any read of points, except those of a backup. */
     public boolean isSheddable() {
-        return kind == Kind.READ && routing.isSharded() && this != EXPORT_ROWS && this != EXPORT_PINNED_ROWS;
+        return kind == Kind.READ && routing.isSharded() && !isExport();
+    }
+
+    /** Returns whether the operation reads points in their stored form. */
+    public boolean isExport() {
+        return this == EXPORT_ROWS || this == EXPORT_PINNED_ROWS || this == EXPORT_PAST_ROWS;
     }
 
     /** Returns how the client combines the replies of several groups. */

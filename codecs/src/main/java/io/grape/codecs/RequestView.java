@@ -73,9 +73,9 @@ public final class RequestView {
     /** Points the operation's generated decoder at the start of this request and returns it. */
     @HotPath
     public <D extends MessageDecoderFlyweight> D decode(D decoder) {
-        // ExportPinnedRows starts with the fields of ExportRows.
+        // The other exports start with the fields of ExportRows.
         assert decoder.sbeTemplateId() == operation.templateId()
-                        || (operation == Operation.EXPORT_PINNED_ROWS && decoder instanceof ExportRowsDecoder)
+                        || (operation.isExport() && decoder instanceof ExportRowsDecoder)
                 : "wrong decoder for " + operation;
         decoder.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH, blockLength, version);
         return decoder;
@@ -183,17 +183,12 @@ public final class RequestView {
     }
 
     /**
-     * Returns the time since the epoch at which the leader accepted a write to a collection with an expiry field. From feature
+     * Returns the time since the epoch at which the leader proposed a write of points. From feature
      * version 6, the leader puts it in place of the {@link #tableEpoch}, which apply does not need.
      */
     @HotPath
     public long acceptedAtMs() {
         return tableEpoch();
-    }
-
-    /** Sets {@link #acceptedAtMs} in a {@linkplain #detach copy} of the frame. */
-    public void setAcceptedAtMs(long timeMs) {
-        detach().putLong(offset + operation.offsetOf(RequestField.TABLE_EPOCH), timeMs, LITTLE_ENDIAN);
     }
 
     /** Returns the log index that an at-least read waits for. */

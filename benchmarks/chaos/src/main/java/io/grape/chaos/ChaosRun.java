@@ -37,6 +37,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
@@ -79,6 +80,7 @@ public final class ChaosRun {
     private final FaultSchedule schedule;
     private final RecoveryCheck recoveryCheck;
     private final BackupCheck backups;
+    private final HistoryCheck pastTimes;
     private final PurgeCheck purges;
     private final AtomicCheck atomicWrites;
     private final TrafficCheck traffic = new TrafficCheck();
@@ -153,6 +155,7 @@ public final class ChaosRun {
         this.schedule = new FaultSchedule(random, settings.faults(), cluster.hasNetwork());
         this.backups = new BackupCheck(
                 cluster.processes(), settings.directory().resolve("chaos-" + settings.seed(), "backups"));
+        this.pastTimes = new HistoryCheck(cluster.processes(), new SplittableRandom(settings.seed()));
         this.purges = new PurgeCheck(cluster.processes());
         this.atomicWrites = new AtomicCheck(
                 cluster.processes(), createCollection("atomic", AtomicCheck.SCHEMA), shared.ledgerShards());
@@ -219,6 +222,7 @@ public final class ChaosRun {
             verifyLedger();
             atomicWrites.finish(random).ifPresent(violations::add);
             backups.finish().ifPresent(violations::add);
+            pastTimes.finish().ifPresent(violations::add);
             purges.finish().ifPresent(violations::add);
         }
         CheckReport report = checkLinearizability();
@@ -249,6 +253,7 @@ public final class ChaosRun {
                                         : nemesis.layouts().summary()),
                         "atomic: " + atomicWrites.summary(),
                         "backups: " + backups.summary(),
+                        "history: " + pastTimes.summary(),
                         "purges: " + purges.summary(),
                         "outages: " + recoveryCheck.summary(),
                         "nodes (" + settings.threading() + (settings.hasTls() ? ", TLS): " : "): ") + logs.summary(),
@@ -318,6 +323,7 @@ public final class ChaosRun {
         }
         PinnedReader reader = new PinnedReader(CLIENTS, cluster.processes(), COLLECTION, shared, clientRandom(CLIENTS));
         threads.start("chaos-backups", backups);
+        threads.start("chaos-history", pastTimes);
         threads.start("chaos-purges", purges);
         pinnedReader = reader;
         threads.start("chaos-pinned-reader", reader);
@@ -349,6 +355,7 @@ public final class ChaosRun {
         gatewayClients.values().forEach(GatewayClient::stop);
         atomicWrites.stop();
         backups.stop();
+        pastTimes.stop();
         purges.stop();
         return threads.join();
     }

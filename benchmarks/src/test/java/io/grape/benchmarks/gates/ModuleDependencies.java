@@ -25,7 +25,7 @@ final class ModuleDependencies {
             Map.entry("client", Set.of("model", "transport", "shards")),
             Map.entry("tools/mapping", Set.of()),
             Map.entry("tools/ingest", Set.of("client", "tools/mapping", "node/engine")),
-            Map.entry("tools/backup", Set.of("client")),
+            Map.entry("tools/backup", Set.of("client", "node/engine")),
             Map.entry("node/engine", Set.of("model", "shards", "vectors")),
             Map.entry("node/store", Set.of("node/engine", "raft")),
             Map.entry("node/durability", Set.of("node/store")),

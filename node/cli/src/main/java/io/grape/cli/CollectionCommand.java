@@ -18,6 +18,8 @@ import picocli.CommandLine.Parameters;
             CreateCommand.class,
             AlterCommand.class,
             CopyCommand.class,
+            HistoryCommand.class,
+            RewindCommand.class,
             AliasCommand.class,
             ShardKeysCommand.class,
             CompactCommand.class,

@@ -7,15 +7,14 @@ import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.engine.filter.CompiledFilter;
-import io.grape.engine.filter.SortedArrays;
 import io.grape.model.filter.Filter;
-import io.grape.model.schema.CollectionSchema;
-import io.grape.vectors.search.WorkMeter;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code grape collection copy}: copies one instant of a collection to a new one. */
@@ -25,7 +24,10 @@ import picocli.CommandLine.Parameters;
             "Copies one instant of a collection, with its settings and indexes.",
             "Writes to the source may continue. The target appears only when it is complete."
         },
-        footer = "  grape collection copy films classics --where \"year < 2000\"")
+        footer = {
+            "  grape collection copy films classics --where \"year < 2000\"",
+            "  grape collection copy films before --at \"10 minutes ago\""
+        })
 final class CopyCommand extends ClientCommand {
     private static final long EXIT_TIMEOUT_SECONDS = 30;
 
@@ -34,6 +36,13 @@ final class CopyCommand extends ClientCommand {
 
     @Mixin
     private final FilterOptions filter = new FilterOptions();
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "Copy an earlier time, " + TimeConverter.EXAMPLES)
+    private @Nullable Instant time;
 
     @Parameters(index = "0", paramLabel = "SOURCE", description = "Collection name or alias")
     private String source = "";
@@ -51,8 +60,7 @@ final class CopyCommand extends ClientCommand {
         try (ShutdownHook _ = ShutdownHook.add("stop-copy", this::interrupt);
                 GrapeClient client = options.connect()) {
             CollectionClient collection = client.fixedCollection(source);
-            CollectionCopy copy = new CollectionCopy(
-                    client, shardKeys.keys(), selection.isAll() ? null : schema -> compile(selection, schema));
+            CollectionCopy copy = new CollectionCopy(client, shardKeys.keys(), selection, time);
             // Strict mode may forbid the count, which serves only to report progress.
             CompletableFuture<Long> total = shardKeys
                     .select(collection)
@@ -67,12 +75,6 @@ final class CopyCommand extends ClientCommand {
             finished.complete(true);
         }
         return ExitCode.OK;
-    }
-
-    private static CollectionCopy.Condition compile(Filter selection, CollectionSchema schema) {
-        CompiledFilter compiled = CompiledFilter.compileForCopy(selection, schema);
-        return (id, payload, hasColumn) ->
-                compiled.test(() -> id, () -> payload, hasColumn, new SortedArrays(), WorkMeter.UNLIMITED);
     }
 
     private void report(ProgressLine progress, long copied, long total) {

@@ -7,10 +7,13 @@ import io.grape.ingest.Export;
 import io.grape.model.json.Trees;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code grape export}: writes a collection's points to a file that {@code grape ingest} reads back exactly. */
@@ -31,6 +34,13 @@ final class ExportCommand extends PointsCommand {
     @Mixin
     private final FilterOptions filter = new FilterOptions();
 
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "Export an earlier time, " + TimeConverter.EXAMPLES)
+    private @Nullable Instant time;
+
     @Parameters(
             paramLabel = "FILE",
             description = "File to create or replace: .parquet, .jsonl, .jsonl.gz or .jsonl.zst")
@@ -46,6 +56,9 @@ final class ExportCommand extends PointsCommand {
         }
         if (!shardKeys.keys().isEmpty()) {
             export.shardKeys(shardKeys.keys());
+        }
+        if (time != null) {
+            export.at(time);
         }
         export.where(filter.parse()).listener(new ProgressLine(err(), false, System.nanoTime()));
         try (GrapeClient client = options.connect()) {

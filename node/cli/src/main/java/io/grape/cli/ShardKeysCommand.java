@@ -29,17 +29,17 @@ final class ShardKeysCommand extends PointsCommand {
     @Option(names = "--create", paramLabel = "KEY", description = "Create this key unless it exists; may be repeated")
     private List<ShardKey> created = new ArrayList<>();
 
-    @Option(names = "--delete", paramLabel = "KEY", description = "Permanently delete this key and all its points")
+    @Option(names = "--delete", paramLabel = "KEY", description = "Delete this key and all its points")
     private @Nullable ShardKey deleted;
 
-    @Option(names = "--yes", description = "Confirm the deletion, which cannot be undone")
+    @Option(names = "--yes", description = "Confirm the deletion")
     private boolean confirmed;
 
     @Override
     public Integer call() {
         OptionRules.of(spec).excludes("--create", "--delete").requires("--yes", "--delete");
         if (deleted != null && !confirmed) {
-            throw new ArgumentException("deleting a shard key cannot be undone; pass --yes to confirm");
+            throw new ArgumentException("deleting a shard key deletes all its points; pass --yes to confirm");
         }
         try (GrapeClient client = options.connect()) {
             CollectionClient collection = client.collection(name);

@@ -523,7 +523,7 @@ class BackupTest {
         IntStream.range(0, 200).forEach(id -> points.upsert(Point.of(id).payload(payload)));
         AtomicBoolean isFirst = new AtomicBoolean(true);
 
-        long copied = new CollectionCopy(client, List.of(), null).run(points.info(), "copy", _ -> {
+        long copied = new CollectionCopy(client, List.of(), Filter.all(), null).run(points.info(), "copy", _ -> {
             if (isFirst.getAndSet(false)) {
                 points.update(Update.delete(Selector.ids(0)));
                 NODES.getLast().close();

@@ -432,7 +432,7 @@ class CopyCommandTest {
     }
 
     private static void copyWith(LongConsumer progress) {
-        new CollectionCopy(client, List.of(), null)
+        new CollectionCopy(client, List.of(), Filter.all(), null)
                 .run(client.fixedCollection("source").info(), "copy", progress);
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class ManyGroupsCommandTest {
     private static final NodeLimits LIMITS =
-            new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, 4, 256 << 10, 8L << 30, 32L << 30, 0);
+            new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, 4, 256 << 10, 8L << 30, 32L << 30, 0, 86_400, 10);
 
     @Test
     void searchSpansMoreGroupsThanDefaultRequestSlots(@TempDir Path directory) {

@@ -43,6 +43,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -252,7 +253,11 @@ abstract class ScopeIsolationTest {
                         r.exportPinnedRows(theirs, range, 1, 1, new byte[0]).toGroup(1));
             case IMPORT_ROWS -> List.of(r -> r.importRows(theirs, rows).toGroup(1));
             // A pin reveals nothing. ScopedCopiesTest reads through one.
-            case CHANGE_PIN -> List.of();
+            case CHANGE_PIN, MARK_TIME -> List.of();
+            case READ_HISTORY -> List.of(r -> r.readHistory(theirs, 0).toGroup(1));
+            case EXPORT_PAST_ROWS ->
+                List.of(r -> r.exportPastRows(theirs, range, Instant.now().getEpochSecond(), new byte[0])
+                        .toGroup(1));
             case EMBED -> List.of(r -> r.embed(theirs.id(), 1, false, List.of("text"), "model", ""));
             case RECORD_MODEL -> List.of(r -> r.recordModel(theirs, "", "model"));
             case RECORD_BACKUP -> List.of(ClientRequest::recordBackup);

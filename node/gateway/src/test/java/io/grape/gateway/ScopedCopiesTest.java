@@ -16,6 +16,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Point;
+import io.grape.model.filter.Filter;
 import io.grape.model.schema.Metric;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -67,7 +68,7 @@ class ScopedCopiesTest {
     void scopedKeyReadsOneInstantAndCopies() {
         CollectionClient mine = scoped.createCollection("mine", 1, Metric.DOT);
         mine.upsert(POINT);
-        assertThat(new CollectionCopy(scoped, List.of(), null).run(mine.info(), "mine-copy", _ -> {}))
+        assertThat(new CollectionCopy(scoped, List.of(), Filter.all(), null).run(mine.info(), "mine-copy", _ -> {}))
                 .isOne();
 
         List<EncodedRow> rows = scoped.bulk().atOneInstant(mine.info(), (_, pinned) -> {

@@ -10,6 +10,7 @@ import io.grape.reads.control.RouteQueryHandler;
 import io.grape.reads.control.StatusHandler;
 import io.grape.reads.points.ExportHandler;
 import io.grape.reads.points.GetHandler;
+import io.grape.reads.points.HistoryHandler;
 import io.grape.reads.points.QueryContext;
 import io.grape.reads.points.QueryHandler;
 import io.grape.reads.points.ReadHandler;
@@ -30,6 +31,8 @@ public final class ReadHandlers {
                 .add(Operation.QUERY, new QueryHandler(context, replies))
                 .add(Operation.EXPORT_ROWS, export)
                 .add(Operation.EXPORT_PINNED_ROWS, export)
+                .add(Operation.EXPORT_PAST_ROWS, export)
+                .add(Operation.READ_HISTORY, new HistoryHandler(context, replies))
                 .add(Operation.LIST_COLLECTIONS, new ListCollectionsHandler(context.expiryClock(), replies))
                 .add(Operation.COMPACT_COLLECTION, new CompactHandler(replies))
                 .add(Operation.REBUILD_COLLECTION, new CompactHandler(replies))

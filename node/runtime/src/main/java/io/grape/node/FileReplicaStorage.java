@@ -2,6 +2,7 @@ package io.grape.node;
 
 import io.grape.common.FaultException;
 import io.grape.durability.CollectionStores;
+import io.grape.durability.checkpoint.Checkpoint;
 import io.grape.durability.checkpoint.CheckpointCounter;
 import io.grape.durability.replica.CheckpointResources;
 import io.grape.durability.replica.GroupCheckpoints;
@@ -10,6 +11,7 @@ import io.grape.node.assembly.LocalReplicas;
 import io.grape.node.assembly.ReplicaStorage;
 import io.grape.platform.Counters;
 import io.grape.platform.CpuAffinity;
+import io.grape.platform.file.Directories;
 import io.grape.platform.file.DurableFile;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.SnapshotStore;
@@ -22,6 +24,8 @@ import io.grape.server.metrics.ReplyRecorder;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionRegistry;
 import io.grape.shards.replicas.GroupReplicas;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.history.HistoryKeeper;
 import io.grape.store.request.Replies;
 import io.grape.store.state.StateMachine;
 import io.grape.store.storage.StoreFactory;
@@ -50,6 +54,7 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
     private final StorageOpener node;
     private final SessionRegistry sessions;
     private final CheckpointResources shared;
+    private final HistoryKeeper history;
     /** By pipeline, for the replies of its apply thread. */
     private final List<ReplyRecorder> recorders;
 
@@ -62,7 +67,9 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
             CollectionStores stores,
             SessionRegistry sessions,
             List<Journal> journals,
-            CheckpointResources shared) {
+            CheckpointResources shared,
+            HistoryKeeper history) {
+        this.history = history;
         this.node = node;
         this.data = node.data();
         this.stores = stores;
@@ -120,6 +127,17 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
             }
             var handle = new FileHandle(setup, GroupCheckpoints.open(setup));
             open.put(groupId, handle);
+            if (groupId != HostedGroups.METADATA) {
+                Checkpoint recovered = handle.checkpoints.newest();
+                long index = recovered == null ? 0 : recovered.index();
+                state.stores()
+                        .history()
+                        .open(
+                                setup.directories().history(),
+                                history,
+                                index,
+                                state.stores().collections());
+            }
             if (groupId > data.clusterParams().groups()) {
                 // Recovery needs a checkpoint for every group in the shard table, even those created after bootstrap.
                 handle.checkpoints.request();
@@ -158,6 +176,11 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
         Map<Integer, GroupCheckpoints> all = new TreeMap<>();
         open.forEach((groupId, handle) -> all.put(groupId, handle.checkpoints));
         return all;
+    }
+
+    /** Returns the keeper of the replicas' history. */
+    HistoryKeeper history() {
+        return history;
     }
 
     /** Schedules a check of every manifest. */
@@ -226,12 +249,22 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
         @Override
         public CompletableFuture<?> delete(boolean keepBlocks) {
             open.remove(setup.log().groupId());
-            return CompletableFuture.runAsync(() -> checkpoints.delete(keepBlocks), files);
+            return CompletableFuture.runAsync(
+                    () -> {
+                        state().stores().history().close();
+                        checkpoints.delete(keepBlocks);
+                        try {
+                            Directories.deleteTree(setup.directories().history());
+                        } catch (IOException ex) {
+                            throw new UncheckedIOException(ex);
+                        }
+                    },
+                    files);
         }
 
         @Override
         public void close() {
-            CloseHelper.closeAll(checkpoints, state());
+            CloseHelper.closeAll(checkpoints, state().stores().history(), state());
         }
     }
 }

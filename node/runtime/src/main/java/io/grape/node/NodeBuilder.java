@@ -291,6 +291,7 @@ final class NodeBuilder {
             return 0;
         });
         node.pipelines().forEach(pipeline -> files.add(pipeline.journal().newScrubber()::step));
+        storage.files().history().start(assembled.agents().comparisons().clock()::reachedMs);
         Scrubber scrubber = new Scrubber(
                 groups::dataGroups, files, (long) config.operation().scrubMibPerSecond() << 20, clock);
         storage.stores().indexAgents().forEach(builder -> threads.start(builder, threads.index(groupCount)));

@@ -24,6 +24,7 @@ import io.grape.server.session.SessionRegistry;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.capacity.WorkloadMonitor;
+import io.grape.store.history.HistoryKeeper;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Deque;
@@ -79,7 +80,9 @@ record StorageOpener(
         // Sync the journals just before they close, so that a clean shutdown is durable under every sync policy.
         resources.push(() -> journals.all().forEach(isCleanShutdown.getAsBoolean() ? Journal::seal : Journal::sync));
         var sessions = new SessionRegistry(telemetry.requests(), AuditLog.create(environment.clock()));
-        var files = new FileReplicaStorage(this, stores, sessions, journals.all(), shared);
+        HistoryKeeper history = historyKeeper();
+        resources.push(history);
+        var files = new FileReplicaStorage(this, stores, sessions, journals.all(), shared, history);
         resources.push(files);
         environment.loadListener().run();
         var replicas = new LocalReplicas(
@@ -127,6 +130,16 @@ record StorageOpener(
                         config.syncPolicy(),
                         TimeUnit.MILLISECONDS.toNanos(config.timing().syncIntervalMs()))
                 .withMinFreeAndSalt(minFreeBytes, new SecureRandom().nextInt());
+    }
+
+    private HistoryKeeper historyKeeper() {
+        long volumeBytes = data.collections().toFile().getTotalSpace();
+        return new HistoryKeeper(
+                config.limits().historySeconds(),
+                volumeBytes / 100 * config.limits().historyDiskPercent(),
+                telemetry.budget().disk(),
+                environment.wallClock(),
+                "grape-" + config.nodeId() + "-history");
     }
 
     private CheckpointResources checkpointResources(WorkloadMonitor workload) {

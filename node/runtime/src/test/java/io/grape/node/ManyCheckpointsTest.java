@@ -23,7 +23,7 @@ class ManyCheckpointsTest {
 
     /** A low in-flight limit, because each group reserves that much of its share of the budget. */
     private static final NodeLimits LIMITS =
-            new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, 4, 256 << 10, 8L << 30, 32L << 30, 0);
+            new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, 4, 256 << 10, 8L << 30, 32L << 30, 0, 86_400, 10);
 
     @Test
     void checkpointsShareThreadsAndBuffersAcrossGroups(@TempDir Path directory) {

@@ -45,6 +45,7 @@ class UnequalLimitsTest {
     }
 
     private static NodeLimits withMaxCollections(int maxCollections) {
-        return new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, maxCollections, 256 << 10, 8L << 30, 32L << 30, 0);
+        return new NodeLimits(
+                128 << 10, 1024, 1024, 1024, 16, 64, maxCollections, 256 << 10, 8L << 30, 32L << 30, 0, 86_400, 10);
     }
 }

@@ -2,6 +2,7 @@ package io.grape.platform.file;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
@@ -23,5 +24,15 @@ public final class Directories {
                     .sorted()
                     .toList();
         }
+    }
+
+    /** Deletes a file, or a directory with its contents, if it exists. Does not follow links. */
+    public static void deleteTree(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path child : list(path)) {
+                deleteTree(child);
+            }
+        }
+        Files.deleteIfExists(path);
     }
 }

@@ -88,7 +88,7 @@ public record NodeSettings(
     private static final int DROP_RETENTION_MS = 400;
 
     static final NodeLimits LIMITS =
-            new NodeLimits(32 << 10, 64, 64, 1024, 16, 64, 16, 32 << 10, 1 << 30, 1 << 30, DROP_RETENTION_MS);
+            new NodeLimits(32 << 10, 64, 64, 1024, 16, 64, 16, 32 << 10, 1 << 30, 1 << 30, DROP_RETENTION_MS, 0, 0);
     /** Short enough that disconnected clients expire within a run. */
     static final int CLIENT_EXPIRY_MS = 3_200;
 

@@ -4,26 +4,23 @@ import static io.grape.backup.CollectionSnapshot.PAGE_BYTES;
 
 import io.grape.client.ClusterSnapshot;
 import io.grape.client.GrapeClient;
+import io.grape.client.PastCollection;
 import io.grape.client.Retries;
 import io.grape.client.RowTransfer;
 import io.grape.client.RowTransfer.Page;
-import io.grape.client.bulk.EncodedRow;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
-import io.grape.model.PointId;
+import io.grape.model.filter.Filter;
 import io.grape.model.key.ShardKey;
 import io.grape.model.schema.CollectionDefinition;
-import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
+import java.time.Instant;
 import java.util.List;
-import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Copies one instant of a collection, with its schema but not its aliases, to a new collection that receives its name
@@ -31,19 +28,15 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param client a client whose admin key covers both collections
  * @param shardKeys the keys to copy, even those without a selected point; empty for all
- * @param filter given the source's schema, selects the points; null for all
+ * @param filter selects the points
+ * @param time the earlier time to copy, or null for now
  */
 public record CollectionCopy(
         GrapeClient client,
         List<ShardKey> shardKeys,
-        @Nullable Function<CollectionSchema, Condition> filter) {
+        Filter filter,
+        @Nullable Instant time) {
     private static final Retries RETRIES = Retries.DEFAULT;
-
-    /** Selects points. Nodes cannot search a pinned state, so the client tests each point. */
-    public interface Condition {
-        /** @param hasColumn tells whether the point has a vector in the column with a given id */
-        boolean test(PointId id, ObjectNode payload, IntPredicate hasColumn);
-    }
 
     /**
      * Runs the copy, and returns its number of points. It starts again if a node loses the pinned state.
@@ -62,22 +55,25 @@ public record CollectionCopy(
             throw new GrapeException(
                     ErrorCode.COLLECTION_EXISTS, "'" + target + "' is already " + kind + "; choose another target");
         });
-        return RETRIES.repeatOn(code -> code == ErrorCode.COMPACTED, () -> copy(source, target, progress));
+        if (time != null) {
+            PastCollection past = client.bulk().atTime(source, time);
+            return copy(past.info(), past.rows(), target, progress);
+        }
+        return RETRIES.repeatOn(code -> code == ErrorCode.COMPACTED, () -> {
+            try (ClusterSnapshot state = RETRIES.get(client.bulk()::snapshot)) {
+                CollectionInfo pinned = state.collection(source);
+                return copy(pinned, state.rows(pinned), target, progress);
+            }
+        });
     }
 
-    private long copy(CollectionInfo source, String target, LongConsumer progress) {
-        try (ClusterSnapshot state = RETRIES.get(client.bulk()::snapshot)) {
-            CollectionInfo pinned = state.collection(source);
-            Stream<Page> pages = read(state.rows(pinned));
-            if (filter != null) {
-                Condition condition = filter.apply(pinned.schema());
-                pages = pages.map(page -> select(page, condition));
-            }
-            CollectionDefinition definition = pinned.definition().name(target).aliases(List.of());
-            boolean isScoped = KeyScope.denial(client, RETRIES).isPresent();
-            return new Restorer(client, _ -> List.of(), "", isScoped, false, BackupListener.NONE, RETRIES)
-                    .restore(definition, pages, progress);
-        }
+    private long copy(CollectionInfo source, RowTransfer rows, String target, LongConsumer progress) {
+        RowFilter condition = new RowFilter(filter, source.schema());
+        Stream<Page> pages = filter.isAll() ? read(rows) : read(rows).map(page -> select(page, condition));
+        CollectionDefinition definition = source.definition().name(target).aliases(List.of());
+        boolean isScoped = KeyScope.denial(client, RETRIES).isPresent();
+        return new Restorer(client, _ -> List.of(), "", isScoped, false, BackupListener.NONE, RETRIES)
+                .restore(definition, pages, progress);
     }
 
     private Stream<Page> read(RowTransfer rows) {
@@ -86,12 +82,11 @@ public record CollectionCopy(
                 : shardKeys.stream().distinct().flatMap(key -> rows.pages(key, PAGE_BYTES, RETRIES));
     }
 
-    private static Page select(Page page, Condition condition) {
+    private static Page select(Page page, RowFilter condition) {
         return new Page(
-                page.rows().stream().filter(row -> keeps(row, condition)).toList(), page.until());
-    }
-
-    private static boolean keeps(EncodedRow row, Condition condition) {
-        return DecodedRow.isKeyRecord(row) || condition.test(row.pointId(), row.payload(), row::has);
+                page.rows().stream()
+                        .filter(row -> DecodedRow.isKeyRecord(row) || condition.test(row))
+                        .toList(),
+                page.until());
     }
 }

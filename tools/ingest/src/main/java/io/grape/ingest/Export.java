@@ -5,6 +5,7 @@ import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
+import io.grape.client.PastCollection;
 import io.grape.client.Retries;
 import io.grape.client.RowTransfer;
 import io.grape.client.bulk.EncodedRow;
@@ -36,6 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -63,6 +65,7 @@ public final class Export {
     private final String name;
     private Filter filter = Filter.all();
     private List<ShardKey> shardKeys = List.of();
+    private @Nullable Instant time;
     private ProgressListener listener = ProgressListener.NONE;
 
     private Export(Path file, String name) {
@@ -102,6 +105,12 @@ public final class Export {
         return this;
     }
 
+    /** Selects an earlier time of the collection's {@linkplain CollectionClient#history history}. Default: now. */
+    public Export at(Instant value) {
+        time = value;
+        return this;
+    }
+
     /** Sets the receiver of progress reports. */
     public Export listener(ProgressListener value) {
         listener = value;
@@ -117,15 +126,13 @@ public final class Export {
      */
     public long run(GrapeClient client, String collection) throws IOException {
         CollectionClient source = client.fixedCollection(collection);
-        CollectionInfo info = source.info();
-        Filter unexpired = unexpired(source);
         // The Parquet library creates its file under the umask.
         Path directory = Files.createTempDirectory(file.toAbsolutePath().resolveSibling(""), ".grape-export");
         directory.toFile().deleteOnExit();
         Path partial = directory.resolve("partial");
         partial.toFile().deleteOnExit();
         try {
-            long count = client.bulk().atOneInstant(info, (pinned, rows) -> write(partial, pinned, unexpired, rows));
+            long count = write(partial, client, source);
             DurableFile.sync(partial);
             PrivateFiles.restrict(partial, LoggerFactory.getLogger(Export.class)::warn);
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
@@ -135,6 +142,19 @@ public final class Export {
         } finally {
             IoUtil.delete(directory.toFile(), true);
         }
+    }
+
+    private long write(Path partial, GrapeClient client, CollectionClient source) {
+        if (time == null) {
+            Filter unexpired = unexpired(source);
+            return client.bulk().atOneInstant(source.info(), (pinned, rows) -> write(partial, pinned, unexpired, rows));
+        }
+        PastCollection past = client.bulk().atTime(source.info(), time);
+        PayloadPath field = past.info().schema().expiryField();
+        Filter unexpired = field == null
+                ? Filter.all()
+                : Filter.not(Expiry.condition(field, past.time().toEpochMilli()));
+        return write(partial, past.info(), unexpired, past.rows());
     }
 
     /** Stored rows include expired points. This machine's clock leaves them out only if the cluster confirms its time. */

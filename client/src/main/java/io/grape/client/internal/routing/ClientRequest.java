@@ -27,11 +27,13 @@ import io.grape.codecs.sbe.CompactCollectionEncoder;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
 import io.grape.codecs.sbe.DropCollectionEncoder;
 import io.grape.codecs.sbe.EmbedEncoder;
+import io.grape.codecs.sbe.ExportPastRowsEncoder;
 import io.grape.codecs.sbe.ExportPinnedRowsEncoder;
 import io.grape.codecs.sbe.ExportRowsEncoder;
 import io.grape.codecs.sbe.ImportRowsEncoder;
 import io.grape.codecs.sbe.JoinClusterEncoder;
 import io.grape.codecs.sbe.ListCollectionsEncoder;
+import io.grape.codecs.sbe.MarkTimeEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.MoveShardEncoder;
 import io.grape.codecs.sbe.PinAction;
@@ -41,6 +43,7 @@ import io.grape.codecs.sbe.PublishCollectionEncoder;
 import io.grape.codecs.sbe.PurgeCollectionEncoder;
 import io.grape.codecs.sbe.QueryEncoder;
 import io.grape.codecs.sbe.ReadChangesEncoder;
+import io.grape.codecs.sbe.ReadHistoryEncoder;
 import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.codecs.sbe.RebalanceRequestEncoder;
 import io.grape.codecs.sbe.RebuildCollectionEncoder;
@@ -208,6 +211,30 @@ public final class ClientRequest {
         encoder.pageBytes(range.pageBytes()).withRows(flag(range.withRows()));
         encoder.pinId(pinId).pinIndex(pinIndex).putOmittedShards(omittedShards, 0, omittedShards.length);
         return finishEncoding(encoder.limit()).inCollection(collection);
+    }
+
+    /** @param omittedShards bitmap of the shards to leave out */
+    public ClientRequest exportPastRows(
+            CollectionInfo collection, ExportRange range, long second, byte[] omittedShards) {
+        var encoder = new ExportPastRowsEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.from().high(range.from().high()).low(range.from().low());
+        encoder.until().high(range.until().high()).low(range.until().low());
+        encoder.pageBytes(range.pageBytes()).withRows(flag(range.withRows()));
+        encoder.second(second).putOmittedShards(omittedShards, 0, omittedShards.length);
+        return finishEncoding(encoder.limit()).inCollection(collection);
+    }
+
+    /** @param second the time whose definition to return, or 0 for the changes */
+    public ClientRequest readHistory(CollectionInfo collection, long second) {
+        var encoder = new ReadHistoryEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return finishEncoding(encoder.second(second).limit()).inCollection(collection);
+    }
+
+    public ClientRequest markTime() {
+        return finishEncoding(new MarkTimeEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .timeMs(0)
+                .limit());
     }
 
     public ClientRequest recordBackup() {

@@ -111,7 +111,7 @@ public final class CheckpointScheduler {
     }
 
     /**
-     * Returns whether the last checkpoint succeeded and only {@code TimeAdvance} entries follow it. They are cheap to
+     * Returns whether the last checkpoint succeeded and only clock entries follow it. They are cheap to
      * replay, so idle groups need not sync their files.
      */
     private boolean onlyTimeAdvanced(long entries) {
@@ -137,6 +137,6 @@ public final class CheckpointScheduler {
         lastCaptureNs = nowNs;
         long maxStallNs = checkpointer.counters().get(CheckpointCounter.MAX_STALL_NS);
         checkpointer.counters().set(CheckpointCounter.MAX_STALL_NS, Math.max(maxStallNs, clock.nanoTime() - nowNs));
-        checkpointer.submit(capture);
+        checkpointer.submit(capture, machine.stores().history().capture(index));
     }
 }

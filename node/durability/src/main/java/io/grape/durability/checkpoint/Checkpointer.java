@@ -129,10 +129,16 @@ public final class Checkpointer implements AutoCloseable {
 
     /** Schedules a captured state to be made durable. */
     public void submit(StateCapture capture) {
+        submit(capture, () -> {});
+    }
+
+    /** Like the other overload, after a task that saves what must not be older than the checkpoint. */
+    void submit(StateCapture capture, Runnable first) {
         busy.set(true);
         requested = false;
         execute(capture.groupId() == HostedGroups.METADATA ? dedicatedExecutor : sharedExecutor, () -> {
             try {
+                first.run();
                 write(capture);
             } finally {
                 busy.set(false);

@@ -13,4 +13,9 @@ public record GroupDirectories(Path manifests, Path collections) {
     public Path discarded() {
         return manifests.resolve("discarded");
     }
+
+    /** Returns the directory of the replica's history. */
+    public Path history() {
+        return manifests.resolve("history");
+    }
 }

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.concurrent.NanoClock;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>When {@link CompactionPolicy} or a client asks for it, {@link StoreCompaction} copies the live rows to a new store
  * between batches of entries, limited by {@link CompactionThrottle}. The new store replaces the old one once its
- * indexes have caught up. {@link RetiredStores} closes the old store, and the next checkpoint deletes its files.
+ * indexes have caught up, and history has the rows that it lacks. {@link RetiredStores} closes the old store, and the next checkpoint deletes its files.
  *
  * <p>Replicas compact independently at {@linkplain CompactionWindow staggered times}. Compaction changes neither the
  * state hash nor exact query results. After a crash it starts over, because no checkpoint references the new store.
@@ -86,6 +87,7 @@ public final class CompactionScheduler {
             MappedStore target,
             StoreCompaction compaction,
             CompactionThrottle throttle,
+            CompletableFuture<Boolean> history,
             long startNs) {}
 
     /**
@@ -269,6 +271,11 @@ public final class CompactionScheduler {
                 target,
                 compaction,
                 new CompactionThrottle(pressure, compaction.sourceWrites()),
+                isRequested(Mode.PURGE)
+                        ? machine.stores().history().erase(collectionId)
+                        : machine.stores()
+                                .history()
+                                .archive(collectionId, points, StoreCompaction.startSequence(points)),
                 nowNs);
         LOG.info(
                 "Compaction started: collection={} rows={} liveRows={}",
@@ -305,8 +312,13 @@ public final class CompactionScheduler {
         if (!job.compaction().copy(budget)) {
             return 1;
         }
-        if (awaitsIndexes(job, nowNs)) {
+        if (awaitsIndexes(job, nowNs) || !job.history().isDone()) {
             return 0;
+        }
+        if (job.history().isCompletedExceptionally()) {
+            throw new VectorsException(
+                    Reason.IO_FAILED,
+                    "cannot erase the history: " + job.history().exceptionNow());
         }
         job.compaction().finish();
         machine.stores().replace(collection, job.target());
@@ -353,6 +365,7 @@ public final class CompactionScheduler {
         request = null;
         activeJob = null;
         if (job != null) {
+            job.history().cancel(false);
             retiredStores.beforeDiscard(job.target());
             retiredStores.discard(job.target());
         }

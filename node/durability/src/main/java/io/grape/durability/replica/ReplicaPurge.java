@@ -157,6 +157,11 @@ public final class ReplicaPurge {
         if (Files.exists(setup.directories().discarded())) {
             remaining.add(setup.directories().discarded() + " was set aside as damaged (wait for the repair)");
         }
+        for (int id : stores.history().archivedCollections()) {
+            if (isPurged.test(id) && stores.collections().byIdIncludingDropped(id) == null) {
+                remaining.add(setup.directories().history().resolve(Integer.toString(id)) + " is being deleted");
+            }
+        }
         List<Path> files = directory.listForPurge(startIndex, id -> !isPurged.test(id));
         Set<String> active = compactions.activeDirectories();
         String holder = stores.pins().isEmpty()

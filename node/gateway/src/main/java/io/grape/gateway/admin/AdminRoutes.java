@@ -44,6 +44,11 @@ public record AdminRoutes(Host host) {
 
     /** Returns the routes under {@code /grape/v1}. */
     public List<Route> routes() {
+        return Stream.concat(ownRoutes().stream(), HistoryRoutes.routes(PREFIX).stream())
+                .toList();
+    }
+
+    private List<Route> ownRoutes() {
         return List.of(
                 report("/cluster", Access.READ_CLUSTER, AdminService::cluster),
                 report("/nodes", Access.READ_CLUSTER, AdminService::members),

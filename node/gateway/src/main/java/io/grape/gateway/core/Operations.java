@@ -24,6 +24,7 @@ import io.grape.shards.ShardTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -64,6 +65,11 @@ public final class Operations {
     /** Returns this node's snapshots of a collection. The request must have been authorized. */
     public SnapshotOperations snapshots(String name) {
         return SnapshotOperations.of(backend, caller, client, name);
+    }
+
+    /** Runs a copy or a rewind among the {@link SnapshotJobs}, and waits for it. */
+    public <T> T runJob(Callable<T> job) {
+        return SnapshotJobs.await(backend.snapshotJobs().submit(caller, job));
     }
 
     /** Returns this node's view of the cluster. */

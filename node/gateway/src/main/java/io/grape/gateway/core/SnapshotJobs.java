@@ -15,7 +15,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Creates and recovers a node's snapshots one at a time, which bounds their memory. Jobs have their own thread, so a
+ * Runs a node's snapshots, recoveries, copies and rewinds one at a time, which bounds their memory. Jobs have their own thread, so a
  * caller that times out or disconnects cannot stop one halfway. Thread-safe.
  */
 public final class SnapshotJobs implements AutoCloseable {
@@ -63,7 +63,7 @@ public final class SnapshotJobs implements AutoCloseable {
             throw stopping();
         } catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
-            throw ApiException.unavailable("the request was cancelled, but the snapshot operation continues");
+            throw ApiException.unavailable("the request was cancelled, but its operation continues");
         }
     }
 

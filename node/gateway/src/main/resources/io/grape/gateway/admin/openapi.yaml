@@ -208,6 +208,54 @@ paths:
                 allOf: [{$ref: '#/components/schemas/Success'}]
                 properties: {result: {$ref: '#/components/schemas/Collection'}}
         default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/collections/{name}/history:
+    parameters: [{name: name, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: getHistory
+      summary: List the times that can be read and when points changed, with `since=TIME` in shorter periods
+      x-role: read
+      parameters: [{name: since, in: query, schema: {type: string}}]
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {$ref: '#/components/schemas/History'}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/collections/{name}/copy:
+    parameters: [{name: name, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: copyCollection
+      summary: Copy a collection as it is or was
+      x-role: admin
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CopyRequest'}}}}
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {$ref: '#/components/schemas/Collection'}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/collections/{name}/rewind:
+    parameters: [{name: name, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: rewindCollection
+      summary: Give points the contents of an earlier time
+      x-role: write
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RewindRequest'}}}}
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {$ref: '#/components/schemas/Rewind'}}
+        default: {$ref: '#/components/responses/Failure'}
   /grape/v1/filter:
     post:
       operationId: parseFilter
@@ -454,6 +502,46 @@ components:
         ef: {type: integer}
         scanned: {type: integer, format: int64, description: Rows scanned at full precision}
         visited: {type: integer, format: int64, description: Rows that a dense search considered}
+    History:
+      type: object
+      properties:
+        from: {type: string, format: date-time}
+        until: {type: string, format: date-time}
+        period_seconds: {type: integer, format: int64}
+        changes: {type: array, items: {$ref: '#/components/schemas/Changes'}}
+    Changes:
+      type: object
+      properties:
+        time: {type: string, format: date-time, description: The last time before the changes of this period}
+        written: {type: integer, format: int64}
+        deleted: {type: integer, format: int64}
+    CopyRequest:
+      type: object
+      required: [target]
+      properties:
+        target: {type: string}
+        at: {type: string, description: 'A time with a zone, or such as `10 minutes ago`; by default now'}
+        shard_key: {description: A shard key or a list of them}
+        filter: {type: object}
+    RewindRequest:
+      type: object
+      required: [to]
+      properties:
+        to: {type: string, description: 'A time with a zone, or such as `10 minutes ago`'}
+        shard_key: {description: A shard key or a list of them}
+        filter: {type: object, description: Selects the points that match it now or did then}
+        only_missing: {type: boolean}
+        dry_run: {type: boolean}
+    Rewind:
+      type: object
+      properties:
+        to: {type: string, format: date-time}
+        dry_run: {type: boolean}
+        restored: {type: integer, format: int64}
+        reverted: {type: integer, format: int64}
+        deleted: {type: integer, format: int64}
+        expired: {type: integer, format: int64, description: 'Points of that time that have expired since, and are left alone'}
+        undo_time: {type: [string, 'null'], format: date-time}
     Expression:
       type: object
       required: [where]

@@ -1,6 +1,7 @@
 // The list of collections, and the page of one collection.
 import { collectionPath, get } from './api.js';
 import { bytes, count, plural, time, toNumber, vectorName } from './format.js';
+import { historyLink } from './history.js';
 import { vectorPlot } from './plot.js';
 import { pointOpener } from './point.js';
 import { pointBrowser } from './points.js';
@@ -162,7 +163,8 @@ export function collectionPage(name, signal) {
   }
 
   return [
-    heading(name, h('div.actions', {}, h('a', { href: '#/collections' }, 'All collections'), h('a', { href: snapshotsLink(name) }, 'Its snapshots'), actions)),
+    heading(name, h('div.actions', {}, h('a', { href: '#/collections' }, 'All collections'), h('a', { href: historyLink(name) }, 'Its history'),
+      h('a', { href: snapshotsLink(name) }, 'Its snapshots'), actions)),
     live(signal, refresh, overview),
     tools,
   ];

@@ -3,6 +3,7 @@ import { apiKey, get } from './api.js';
 import { clusterPage } from './cluster.js';
 import { collectionPage, collectionsPage } from './collections.js';
 import { closeDialogs } from './dialogs.js';
+import { historyPage } from './history.js';
 import { restPage } from './rest.js';
 import { shardsPage } from './shards.js';
 import { snapshotsPage } from './snapshots.js';
@@ -24,6 +25,8 @@ function route(signal) {
       return [path, shardsPage(signal)];
     case '#/collections':
       return [path, name ? collectionPage(name, signal) : collectionsPage(signal)];
+    case '#/history':
+      return ['#/collections', historyPage(name ?? '', signal)];
     case '#/snapshots':
       return [path, snapshotsPage(name, signal)];
     case '#/rest':

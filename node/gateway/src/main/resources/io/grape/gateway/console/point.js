@@ -53,7 +53,7 @@ function editPoint(path, title, point, onChanged) {
       : write('PUT', '', { points: [{ id: point.id, payload, vector: parseField('vector', vectorInput.value) }] });
   }
 
-  const remove = () => askFirst(`Delete point ${pointId(point.id)}?`, 'This cannot be undone.', 'Delete', async () => {
+  const remove = () => askFirst(`Delete point ${pointId(point.id)}?`, "Only the collection's history can bring it back.", 'Delete', async () => {
     await write('POST', '/delete', { points: [point.id] });
     dialog.close();
   });

@@ -1,9 +1,11 @@
 package io.grape.reads.points;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ExportPastRowsDecoder;
 import io.grape.codecs.sbe.ExportPinnedRowsDecoder;
 import io.grape.codecs.sbe.ExportRowsDecoder;
 import io.grape.codecs.sbe.ExportedRowsEncoder;
@@ -16,21 +18,27 @@ import io.grape.model.PointId;
 import io.grape.shards.ShardCoverage;
 import io.grape.store.backup.BackupPins;
 import io.grape.store.backup.PinnedState;
+import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
+import io.grape.store.history.PastView;
+import io.grape.store.history.ReplicaHistory;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
+import io.grape.vectors.PastRows;
+import io.grape.vectors.RowArchive;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.search.PrefetchingCursor;
 import io.grape.vectors.search.RowCursor;
 import io.grape.vectors.search.StoreView;
 import java.nio.ByteOrder;
 import java.util.BitSet;
+import java.util.List;
+import java.util.function.Predicate;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Returns the stored rows of a range of ids, or only their digest, from the latest or a pinned state. */
+/** Returns the stored rows of a range of ids, or only their digest, from the latest, a pinned or an earlier state. */
 public final class ExportHandler implements ReadHandler {
     private static final int MAX_PAGE_BYTES = 16 << 20;
 
@@ -59,6 +67,9 @@ public final class ExportHandler implements ReadHandler {
         if (request.operation() == Operation.EXPORT_PINNED_ROWS) {
             return exportPinned(request, group, meter);
         }
+        if (request.operation() == Operation.EXPORT_PAST_ROWS) {
+            return exportPast(request, group, meter);
+        }
         try {
             ErrorCode code = read.find(request, group);
             code = code == ErrorCode.OK ? read.begin() : code;
@@ -67,7 +78,13 @@ public final class ExportHandler implements ReadHandler {
                 RowCursor rows = read.ownership()
                         .visibleRows(read.collection(), read.view(), meter)
                         .ascendingIdsWithKeyRecords(from);
-                reply(group.groupId(), read.index(), read.ownership().coverage(), read.view(), rows, meter);
+                reply(
+                        group.groupId(),
+                        read.index(),
+                        read.ownership().coverage(),
+                        new PastRows(read.view(), rows),
+                        _ -> true,
+                        meter);
             }
             return code;
         } finally {
@@ -94,37 +111,73 @@ public final class ExportHandler implements ReadHandler {
         }
         byte[] omitted = new byte[message.omittedShardsLength()];
         message.getOmittedShards(omitted, 0, omitted.length);
-        BitSet shards = new BitSet();
-        shards.or(state.version().shards());
-        shards.andNot(BitSet.valueOf(omitted));
-        var coverage = new ShardCoverage(
-                shards.cardinality(),
-                shards.stream().mapToLong(ShardCoverage::hashOf).sum());
         try (StoreView view = pinned.store().newView()) {
             pinned.begin().accept(view);
-            RowCursor rows = rowsOf(shards, group.data().shards(), view, meter);
-            reply(group.groupId(), state.index(), coverage, view, rows, meter);
-            meter.trace().addRowsRead(view.rowsRead());
+            replyWithin(without(state.version().shards(), omitted), group, state.index(), view, List.of(), meter);
             return ErrorCode.OK;
         } catch (VectorsException failure) {
             throw failure.reason() == Reason.STORE_CLOSED ? BackupPins.lost() : failure;
-        } finally {
-            reservation.release();
         }
     }
 
+    private ErrorCode exportPast(RequestView request, HostedGroup group, ReadMeter meter) {
+        ExportPastRowsDecoder message = request.decode(new ExportPastRowsDecoder());
+        Collection collection = group.data().catalog().live(request.collectionId());
+        if (collection == null) {
+            return context.missingCollectionError(request, group);
+        }
+        byte[] omitted = new byte[message.omittedShardsLength()];
+        message.getOmittedShards(omitted, 0, omitted.length);
+        ReplicaHistory history = group.state().stores().history();
+        Principal caller = replies.principal(request.sessionId());
+        try (PastView past = history.openAt(collection, group.data().shards().owned(), caller, message.second())) {
+            if (past != null) {
+                replyWithin(without(past.shards(), omitted), group, 0, past.view(), past.archives(), meter);
+                return ErrorCode.OK;
+            }
+        } catch (PastRows.ArchiveException damage) {
+            history.discardDamaged(collection.id(), damage);
+        } catch (VectorsException failure) {
+            if (failure.reason() != Reason.STORE_CLOSED) {
+                throw failure;
+            }
+            return BackPressure.REPLICA_BUSY.reject(request);
+        }
+        return request.reject(ErrorCode.COMPACTED, "this replica does not have that time; ask another one");
+    }
+
+    private static BitSet without(BitSet shards, byte[] omitted) {
+        BitSet rest = (BitSet) shards.clone();
+        rest.andNot(BitSet.valueOf(omitted));
+        return rest;
+    }
+
     /** Skips the rows of other shards, such as those that the group was receiving or deleting. */
-    private RowCursor rowsOf(BitSet shards, OwnedShards router, StoreView view, ReadMeter meter) {
+    private void replyWithin(
+            BitSet shards, HostedGroup group, long index, StoreView view, List<RowArchive> archives, ReadMeter meter) {
+        OwnedShards router = group.data().shards();
+        Predicate<PointId> isSelected = id -> shards.get(router.shardOf(export.collectionId(), id.high(), id.low()));
         RowCursor all = view.ascendingIds(export.from().high(), export.from().low(), meter);
-        return () -> {
+        // Leaving them out here already keeps their values from being prefetched.
+        Predicate<PointId> isStop = isSelected.or(this::isPastEnd);
+        PastRows rows = new PastRows(view, () -> {
             int row = all.next();
-            while (row != StoreView.NO_ROW
-                    && !isPastEnd(new PointId(view.idHigh(row), view.idLow(row)))
-                    && !shards.get(router.shardOf(export.collectionId(), view.idHigh(row), view.idLow(row)))) {
+            while (row != StoreView.NO_ROW && !isStop.test(new PointId(view.idHigh(row), view.idLow(row)))) {
                 row = all.next();
             }
             return row;
-        };
+        });
+        archives.forEach(archive ->
+                rows.addArchive(archive, export.from().high(), export.from().low(), meter));
+        var coverage = new ShardCoverage(
+                shards.cardinality(),
+                shards.stream().mapToLong(ShardCoverage::hashOf).sum());
+        try {
+            reply(group.groupId(), index, coverage, rows, isSelected, meter);
+            meter.trace().addRowsRead(view.rowsRead());
+        } finally {
+            reservation.release();
+        }
     }
 
     private boolean isPastEnd(PointId id) {
@@ -133,7 +186,12 @@ public final class ExportHandler implements ReadHandler {
     }
 
     private void reply(
-            int groupId, long index, ShardCoverage coverage, StoreView view, RowCursor rows, ReadMeter meter) {
+            int groupId,
+            long index,
+            ShardCoverage coverage,
+            PastRows rows,
+            Predicate<PointId> isSelected,
+            ReadMeter meter) {
         long ownedBytes = (long) export.pageBytes()
                 * coverage.count()
                 / context.groups().router().table().shardCount();
@@ -154,8 +212,8 @@ public final class ExportHandler implements ReadHandler {
         int body = reply.limit() + QueryReplyEncoder.bodyHeaderLength();
         int end = putRows(
                 new ExportedRowsEncoder().wrapAndApplyHeader(frame, body, new MessageHeaderEncoder()),
-                view,
-                new PrefetchingCursor(view, rows, Row.ALL_VALUES),
+                rows,
+                isSelected,
                 maxBytes,
                 meter);
         if (end > context.maxReplyLength()) {
@@ -166,23 +224,27 @@ public final class ExportHandler implements ReadHandler {
     }
 
     /** Adds rows until they reach {@code maxBytes}, and returns the end of the message. */
-    private int putRows(ExportedRowsEncoder page, StoreView view, RowCursor cursor, int maxBytes, ReadMeter meter) {
+    private int putRows(
+            ExportedRowsEncoder page, PastRows rows, Predicate<PointId> isSelected, int maxBytes, ReadMeter meter) {
         int start = page.limit() + ExportedRowsEncoder.rowsHeaderLength();
         int end = start;
         int bytes = 0;
         int count = 0;
         long digest = 0;
         Row row = new Row();
-        for (int number = cursor.next(); number != StoreView.NO_ROW; number = cursor.next()) {
-            PointId id = new PointId(view.idHigh(number), view.idLow(number));
+        while (rows.next()) {
+            PointId id = new PointId(rows.idHigh(), rows.idLow());
             if (isPastEnd(id)) {
                 break;
+            }
+            if (!isSelected.test(id)) {
+                continue;
             }
             if (bytes >= maxBytes) {
                 page.next().high(id.high()).low(id.low());
                 break;
             }
-            meter.charge(view.read(number, row).encodedLength());
+            meter.charge(rows.read(row).encodedLength());
             bytes += row.encodedLength();
             digest += row.digest();
             count++;

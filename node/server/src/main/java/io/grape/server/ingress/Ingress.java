@@ -82,7 +82,7 @@ public record Ingress(
             Layout initialLayout,
             MigrationLimits migrationLimits,
             PeerSender network) {
-        Proposer proposals = Proposer.into(rings);
+        Proposer proposals = newEntryClock().marking(Proposer.into(rings));
         List<PeriodicTask> tasks = new ArrayList<>();
         long originNs = resources.clock().nanoTime();
         tasks.add(monitors.peers()::doWork);
@@ -108,6 +108,10 @@ public record Ingress(
         var adminHandlers = new RequestDispatcher.AdminHandlers(migrations::request, rebalanceRequests, admin);
         return new InboundAgent(
                 this, new RequestDispatcher(this, adminHandlers), tasks, monitors, comparisons.links(), migrations);
+    }
+
+    EntryClock newEntryClock() {
+        return new EntryClock(groups, expiryClock, resources.wallClock());
     }
 
     private PeriodicTask newGroupTask(HostedGroup group, Proposer proposals, long originNs, long checkIntervalNs) {

@@ -26,6 +26,7 @@ final class InlineHandlers {
             InlineHandler toPipeline,
             InlineHandler pins,
             InlineHandler backups,
+            InlineHandler timeMarks,
             InlineHandler embeddings,
             RequestDispatcher.AdminHandlers controllers,
             ShardRouter router,
@@ -34,6 +35,7 @@ final class InlineHandlers {
                 .add(Operation.READ_CHANGES, toPipeline)
                 .add(Operation.CHANGE_PIN, pins)
                 .add(Operation.RECORD_BACKUP, backups)
+                .add(Operation.MARK_TIME, timeMarks)
                 .add(Operation.EMBED, embeddings)
                 .add(Operation.MOVE_SHARD, moveShard(controllers.migrations(), router, replies))
                 .add(Operation.REBALANCE, controllers.rebalance())

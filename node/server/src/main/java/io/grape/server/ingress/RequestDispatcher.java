@@ -73,6 +73,7 @@ final class RequestDispatcher {
     private final WriteAdmission writes;
     private final AdmissionQueue admission;
     private final EmbedHandler embeddings;
+    private final EntryClock entryClock;
     private final GroupResolver groupResolver;
     private final RequestAssembler assembler;
     private final FragmentDecoder fragment = new FragmentDecoder();
@@ -124,10 +125,12 @@ final class RequestDispatcher {
                 limits.heapBytes() / SCAN_HEAP_DIVISOR);
         this.admission = new AdmissionQueue(ingress.admission(), this::checkUpdate, scans, replies);
         this.embeddings = new EmbedHandler(ingress.embeddings(), replies);
+        this.entryClock = ingress.newEntryClock();
         this.inlineHandlers = InlineHandlers.create(
                 (_, group) -> offerRead(group, ReadConsistency.LOCAL, 0),
                 new PinHandler(this::offerProposal, groups, replies::principal, () -> requestNs),
                 new RecordBackupHandler(this::offerProposal, ingress.resources().wallClock()),
+                entryClock.newHandler(this::offerProposal),
                 embeddings,
                 adminHandlers,
                 groups.router(),
@@ -438,6 +441,7 @@ final class RequestDispatcher {
 
     @HotPath
     private boolean offerProposal(RequestView write, HostedGroup group) {
+        entryClock.stamp(write, group);
         return rings.of(group.groupId())
                 .offerProposal(
                         group.groupId(),

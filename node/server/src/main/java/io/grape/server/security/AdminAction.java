@@ -54,8 +54,7 @@ public record AdminAction(long correlationId, Operation operation, String target
     @HotPath
     public static boolean covers(Operation operation) {
         return operation.role() == Role.ADMIN
-                || operation == Operation.EXPORT_ROWS
-                || operation == Operation.EXPORT_PINNED_ROWS
+                || operation.isExport()
                 || operation == Operation.CHANGE_PIN
                 || operation == Operation.IMPORT_ROWS;
     }

@@ -56,7 +56,7 @@ public final class CollectionAuthorizer {
         boolean isPermitted = switch (request.operation()) {
             // Every client needs these three. Their handlers omit what belongs to other collections.
             case ROUTE_QUERY, LIST_COLLECTIONS -> true;
-            case CHANGE_PIN -> true; // Reading a pinned collection is authorized separately.
+            case CHANGE_PIN, MARK_TIME -> true; // Reading a collection in that state is authorized separately.
             case READ_CHANGES -> group.groupId() != HostedGroups.METADATA;
             case STATUS -> request.groupId() == RequestView.NO_GROUP; // a ping
             case CREATE_COLLECTION, UNDROP_COLLECTION, RENAME_COLLECTION, PUBLISH_COLLECTION, UPDATE_ALIASES ->
@@ -70,6 +70,8 @@ public final class CollectionAuthorizer {
                     QUERY,
                     EXPORT_ROWS,
                     EXPORT_PINNED_ROWS,
+                    EXPORT_PAST_ROWS,
+                    READ_HISTORY,
                     IMPORT_ROWS,
                     DROP_COLLECTION,
                     ALTER_COLLECTION,

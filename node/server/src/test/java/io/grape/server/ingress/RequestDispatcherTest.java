@@ -211,6 +211,7 @@ class RequestDispatcherTest {
                         (_, _) -> ErrorCode.OK,
                         (_, _) -> ErrorCode.OK,
                         (_, _) -> ErrorCode.OK,
+                        (_, _) -> ErrorCode.OK,
                         NO_ADMIN,
                         router,
                         replies));

@@ -54,7 +54,8 @@ class CollectionAuthorizerTest {
                             Operation.ROUTE_QUERY,
                             Operation.LIST_COLLECTIONS,
                             Operation.READ_CHANGES,
-                            Operation.CHANGE_PIN);
+                            Operation.CHANGE_PIN,
+                            Operation.MARK_TIME);
         }
         assertThat(allowed(2, HostedGroups.METADATA)).doesNotContain(Operation.READ_CHANGES);
         assertThat(allowed(1, 1))

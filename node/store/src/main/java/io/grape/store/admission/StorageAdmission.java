@@ -66,7 +66,9 @@ public final class StorageAdmission {
         NodeBudget budget = limits.resources().budget();
         long usedBytes = budget.usedBytes();
         long freeBytes = Math.min(
-                budget.disk().freeBytes() - budget.disk().reservedBytes(),
+                budget.disk().freeBytes()
+                        - budget.disk().reservedBytes()
+                        + budget.disk().historyBytes(),
                 budget.limitBytes() - usedBytes - limits.maxInFlightBytes());
         // No scope holds more than is used.
         if (freeBytes < usedBytes / Principal.STORAGE_SHARE_DIVISOR) {
@@ -165,9 +167,20 @@ public final class StorageAdmission {
         if (fitsDisk(collection, bytes + pendingBytes, rowBytes)) {
             return ErrorCode.OK;
         }
+        long neededBytes = collection.store().growthBytes(Math.ceilDiv(bytes, rowBytes), bytes);
         return fitsDisk(collection, bytes, rowBytes)
+                        || collection.store().disk().reclaim(neededBytes)
                 ? BackPressure.DISK_SPACE.reject(request)
                 : request.reject(ErrorCode.STORAGE_FULL, describeDisk(collection, bytes, rowBytes));
+    }
+
+    /** Delays a write by filter while history has the space that it could need, because its allowance cannot grow once it is proposed. */
+    static void awaitRoomForAllPayloads(Collection collection) {
+        CollectionStore store = collection.store();
+        long bytes = HEADROOM_DIVISOR * store.payloadBytes();
+        if (store.disk().reclaim(store.growthBytes(store.size(), bytes))) {
+            throw BackPressure.DISK_SPACE.error();
+        }
     }
 
     /** Returns the error that an ordinary write to the collection would get on this node, or null. */

@@ -92,7 +92,7 @@ public final class WriteAdmission {
                 write -> StorageAdmission.check(write, limits),
                 write -> addsData(write.operation()) ? checkShare(write.request()) : ErrorCode.OK,
                 this::setRetention,
-                this::setTime,
+                this::checkTime,
                 // These spend an allowance, so they come last.
                 WriteAdmission::checkIndexingBacklog,
                 write -> strict.check(write.request(), write.group(), write.nowNs()));
@@ -125,6 +125,10 @@ public final class WriteAdmission {
         DamageCheck.check(operations, collection, group.data());
         if (operations.stream().anyMatch(WriteAdmission::addsData)) {
             checkShare(request);
+        }
+        if (operations.stream()
+                .anyMatch(operation -> addsData(operation) && Updates.filter(Updates.unwrapped(operation)) != null)) {
+            StorageAdmission.awaitRoomForAllPayloads(collection);
         }
         strict.checkUpdate(request, group, operations);
         onAccepted.accept(operations);
@@ -287,21 +291,15 @@ public final class WriteAdmission {
         return ErrorCode.OK;
     }
 
-    /** Replicas must agree on which points have expired for a write, so its entry carries the leader's time. */
+    /** Replicas agree on which points have expired for a write by the time in its entry, which must then be that of a majority. */
     @HotPath
-    private ErrorCode setTime(ProposedWrite write) {
+    private ErrorCode checkTime(ProposedWrite write) {
         boolean needsTime = (write.listsPoints() || write.operation() == Operation.UPDATE)
                 && write.collection().schema().expiryField() != null
                 && write.group().state().featureVersion() >= FeatureVersion.V6;
-        if (!needsTime) {
-            return ErrorCode.OK;
-        }
-        long nowMs = limits.expiryClock().time();
-        if (nowMs == Expiry.NO_TIME) {
-            return Rejections.unknownTime(write.request());
-        }
-        write.request().setAcceptedAtMs(nowMs);
-        return ErrorCode.OK;
+        return needsTime && limits.expiryClock().time() == Expiry.NO_TIME
+                ? Rejections.unknownTime(write.request())
+                : ErrorCode.OK;
     }
 
     /** Slows down the writes to a shard that changes faster than its migration can copy it. */

@@ -65,8 +65,9 @@ public final class DataStateMachine extends StateMachine {
         super(new ReplicaStores(factory, shards::tracksChanges), replies, limits);
         this.shards = shards;
         this.versions = new VersionHistory(shards);
-        this.writer = new PointWriter(shards);
+        this.writer = new PointWriter(shards, stores().history().timeline());
         shards.bind(new GroupRows(stores(), deduplicator()));
+        shards.setChangeListener(this::beforeShardsChange);
     }
 
     /** Sets the tracer to which updates report their cost. Call before the apply thread starts. */
@@ -158,7 +159,13 @@ public final class DataStateMachine extends StateMachine {
 
     @Override
     protected void updateCatalog(CatalogEntry update) {
+        beforeTimedCommand();
         stores().update(update);
+    }
+
+    private void beforeShardsChange() {
+        beforeTimedCommand();
+        stores().history().timeline().beforeShardsChange(catalog().allIncludingDropped(), shards.owned());
     }
 
     /** The leader proposes only versions that the metadata group has already activated. */
@@ -170,8 +177,9 @@ public final class DataStateMachine extends StateMachine {
     @Override
     protected boolean applyCommand(int templateId, long index, DirectBuffer payload, int offset, int length) {
         if (templateId == ExpirePointsDecoder.TEMPLATE_ID) {
-            continueWith(ExpiryTask.of(ExpiryBatch.decode(payload, offset), index, this)
-                    .thenRun(expiryEntries::incrementAndGet));
+            ExpiryBatch batch = ExpiryBatch.decode(payload, offset);
+            stores().history().timeline().onEarlierTime(batch.nowMs());
+            continueWith(ExpiryTask.of(batch, index, this).thenRun(expiryEntries::incrementAndGet));
             return true;
         }
         if (templateId != DigestMarkDecoder.TEMPLATE_ID && templateId != DigestResultDecoder.TEMPLATE_ID) {
@@ -207,9 +215,7 @@ public final class DataStateMachine extends StateMachine {
 
     @Override
     protected PinnedState.Version backupVersion(long writeIndex) {
-        BitSet readable = new BitSet();
-        IntStream.range(0, shards.shardCount()).filter(shards::owns).forEach(readable::set);
-        return new PinnedState.Version(writeIndex, catalogRevision(), shards.ownershipVersion(), readable);
+        return new PinnedState.Version(writeIndex, catalogRevision(), shards.ownershipVersion(), shards.owned());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.grape.store.apply;
 
 import io.grape.platform.HotPath;
 import io.grape.store.catalog.Collection;
+import io.grape.store.history.Timeline;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Row;
@@ -9,19 +10,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the changes of one log entry, whichever message it holds, and reports them to the load counters and to
+ * Stores the changes of one log entry, whichever message it holds, and reports them to the load counters, to history and to
  * migrations. Apply thread only. Does not allocate unless a shard is migrating.
  */
 final class PointWriter {
     private final OwnedShards shards;
+    private final Timeline timeline;
     private @Nullable Collection target;
     private int collectionId;
     private long index;
     private int featureVersion;
     private long changedPoints;
+    private long writtenInEntry;
+    private long deletedInEntry;
 
-    PointWriter(OwnedShards shards) {
+    PointWriter(OwnedShards shards, Timeline timeline) {
         this.shards = shards;
+        this.timeline = timeline;
     }
 
     /** Starts the entry at a log index, and returns this writer. */
@@ -31,6 +36,7 @@ final class PointWriter {
         target = collection;
         collectionId = collection.id();
         index = entryIndex;
+        timeline.beforeWrite(collection);
         return this;
     }
 
@@ -43,12 +49,14 @@ final class PointWriter {
     @HotPath
     void put(Row row) {
         store().put(row, featureVersion);
+        writtenInEntry++;
         onChanged(row.idHigh(), row.idLow(), row.valueBytes());
     }
 
     /** Replaces the payload and the version of an existing point. */
     void setPayload(Row row) {
         store().setPayload(row);
+        writtenInEntry++;
         onChanged(row.idHigh(), row.idLow(), row.valueBytes());
     }
 
@@ -56,7 +64,9 @@ final class PointWriter {
     @HotPath
     boolean delete(long idHigh, long idLow) {
         onChanged(idHigh, idLow, 0);
-        return store().delete(idHigh, idLow);
+        boolean existed = store().delete(idHigh, idLow);
+        deletedInEntry += existed ? 1 : 0;
+        return existed;
     }
 
     /** Makes all changes visible to readers at once, and ends the entry. */
@@ -65,6 +75,9 @@ final class PointWriter {
         store().publish();
         Objects.requireNonNull(target).recordSequence(index);
         target = null;
+        timeline.afterWrite(collectionId, writtenInEntry, deletedInEntry);
+        writtenInEntry = 0;
+        deletedInEntry = 0;
     }
 
     /** Returns the number of points that all entries so far have written or deleted. */

@@ -32,6 +32,9 @@ public final class DiskSpaceMonitor implements Agent, DiskSpace {
     private final long reservedBytes;
     private final NanoClock clock;
     private final AtomicLong refusedCompactionBytes = new AtomicLong();
+    private final AtomicLong wantedBytes = new AtomicLong();
+    private volatile long historyBytes;
+    private volatile Runnable historyReclaimer = () -> {};
     private volatile long lastPollNs;
     private volatile long freeBytes = Long.MAX_VALUE;
     private volatile long freeInodes = Long.MAX_VALUE;
@@ -80,9 +83,44 @@ public final class DiskSpaceMonitor implements Agent, DiskSpace {
         return Math.max(reservedBytes, reservedBytes / 2 + bytes);
     }
 
-    /** Returns whether a change of the used space by the bytes would reach the reserve, or few inodes are left. */
+    /** Unless the bytes {@linkplain #fits fit}, asks history to make room for them, and returns whether it has any to give. */
+    public boolean reclaim(long bytes) {
+        boolean canHelp = historyBytes > 0 && !fits(bytes);
+        if (canHelp) {
+            requestFreeBytes(freeInodes < RESERVED_INODES ? Long.MAX_VALUE : requiredBytes(bytes));
+        }
+        return canHelp;
+    }
+
+    private void requestFreeBytes(long bytes) {
+        if (wantedBytes.getAndAccumulate(bytes, Math::max) == 0) {
+            historyReclaimer.run();
+        }
+    }
+
+    /** Sets what makes history shrink in the background until {@link #takeWantedBytes} are free. */
+    public void setHistoryReclaimer(Runnable reclaimer) {
+        historyReclaimer = reclaimer;
+    }
+
+    /** Returns the most free space that was asked for since the previous call, or 0. */
+    public long takeWantedBytes() {
+        return wantedBytes.getAndSet(0);
+    }
+
+    /** Sets the space that history could give up. */
+    public void setHistoryBytes(long bytes) {
+        historyBytes = bytes;
+    }
+
+    /** Returns the space that history could give up. */
+    public long historyBytes() {
+        return historyBytes;
+    }
+
+    /** Returns whether a change of the used space by the bytes would reach the reserve even without history, or few inodes are left. */
     public boolean isNearReserve(long bytes) {
-        return freeBytes < reservedBytes + bytes || freeInodes < 2 * RESERVED_INODES;
+        return freeBytes < reservedBytes + bytes - historyBytes || freeInodes < 2 * RESERVED_INODES;
     }
 
     /** Returns whether the small files of an empty collection may be created. They may use half of the reserve. */
@@ -95,6 +133,9 @@ public final class DiskSpaceMonitor implements Agent, DiskSpace {
         boolean fits = bytes <= 0 || freeBytes >= reservedBytes / 2 + bytes;
         if (!fits) {
             refusedCompactionBytes.set(bytes);
+            if (freeBytes + historyBytes >= reservedBytes / 2 + bytes) {
+                requestFreeBytes(reservedBytes / 2 + bytes);
+            }
         }
         return fits;
     }

@@ -91,7 +91,24 @@ public record NodeLimits(
                 onJoin = OnJoin.COPIED,
                 description = "How long a dropped collection can be brought back; 0 deletes it at once. The leader's "
                         + "value at the drop applies")
-        long dropRetentionMs) {
+        long dropRetentionMs,
+
+        @Setting(
+                key = "limits.history-s",
+                defaultValue = "86400",
+                min = 0,
+                max = 30 * 86400,
+                onJoin = OnJoin.COPIED,
+                description = "How far back a collection can be read or rewound; 0 keeps no history")
+        int historySeconds,
+
+        @Setting(
+                key = "limits.history-disk-percent",
+                defaultValue = "10",
+                min = 0,
+                max = 50,
+                description = "Maximum share of the volume for the history that compactions would remove")
+        int historyDiskPercent) {
 
     /** Maximum candidate list size of a graph search. */
     public static final int MAX_EF = CollectionSchema.MAX_EF;

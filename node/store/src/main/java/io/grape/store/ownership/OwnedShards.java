@@ -32,6 +32,7 @@ import io.grape.store.migration.ShardSource;
 import io.grape.store.migration.SpilledChanges;
 import io.grape.store.storage.CollectionStore;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +86,7 @@ public final class OwnedShards implements ShardSource {
     private volatile ReadableShards readableShards = ReadableShards.NONE;
     private volatile long ownershipVersion;
     private final AtomicLong firstRoundBytes = new AtomicLong();
+    private Runnable changeListener = () -> {};
     private long chunksHash;
     private Set<Integer> migratedShards = Set.of();
     private @Nullable GroupDigests digests;
@@ -133,6 +136,18 @@ public final class OwnedShards implements ShardSource {
     @HotPath
     public boolean owns(int shard) {
         return shards.access(shard) != ShardAccess.NOT_OWNED;
+    }
+
+    /** Returns a new set of the shards that the group {@linkplain #owns owns}. */
+    public BitSet owned() {
+        BitSet owned = new BitSet();
+        IntStream.range(0, shardCount()).filter(this::owns).forEach(owned::set);
+        return owned;
+    }
+
+    /** Sets what runs on the apply thread before the group may gain or lose shards. */
+    public void setChangeListener(Runnable listener) {
+        changeListener = listener;
     }
 
     /** Returns the shards that this group's searches cover. Every change produces a new instance. */
@@ -437,6 +452,7 @@ public final class OwnedShards implements ShardSource {
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void beginChange() {
+        changeListener.run();
         ownershipVersion++;
     }
 

@@ -7,6 +7,7 @@ import io.grape.store.backup.BackupPins;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
+import io.grape.store.history.ReplicaHistory;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.CompactionRequests;
 import io.grape.store.storage.DamagedDrops;
@@ -36,6 +37,7 @@ public final class ReplicaStores {
     private final SpillStores spills;
     private final CompactionRequests compactionRequests = new CompactionRequests();
     private final DamagedDrops damagedDrops = new DamagedDrops(this::toleratesDamage);
+    private final ReplicaHistory history = new ReplicaHistory();
     private final AtomicLong updatedBytes = new AtomicLong();
     private volatile Catalog<Collection> collections = Catalog.empty();
     private volatile StoreDamage.Policy damagePolicy = StoreDamage.Policy.NEVER;
@@ -85,6 +87,12 @@ public final class ReplicaStores {
         return pins;
     }
 
+    /** Returns the earlier states of the collections, which are not replicated. */
+    @HotPath
+    public ReplicaHistory history() {
+        return history;
+    }
+
     /** Returns the forced compactions of this replica, which are not replicated. */
     public CompactionRequests compactionRequests() {
         return compactionRequests;
@@ -132,11 +140,16 @@ public final class ReplicaStores {
         Catalog<Collection> next = collections.apply(entry, this::createOrAlter);
         isCheckpointRequested |=
                 toleratesDamage() && !idsOf(collections.dropped()).containsAll(idsOf(next.dropped()));
-        publish(
-                next,
-                collections.allIncludingDropped().stream()
-                        .filter(old -> next.byIdIncludingDropped(old.id()) == null)
-                        .toList());
+        List<Collection> removed = collections.allIncludingDropped().stream()
+                .filter(old -> next.byIdIncludingDropped(old.id()) == null)
+                .toList();
+        publish(next, removed);
+        eraseHistory(removed);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // A failure is logged, and a restart or a purge finds what remains.
+    private void eraseHistory(List<Collection> some) {
+        some.forEach(collection -> history.erase(collection.id()));
     }
 
     /**
@@ -152,6 +165,7 @@ public final class ReplicaStores {
     private Collection createOrAlter(CollectionDefinition definition) {
         Collection existing = collections.byIdIncludingDropped(definition.id());
         List<Column> columns = StorageColumns.columns(definition.schema());
+        history.timeline().beforeDefinition(existing, definition, columns);
         if (existing != null && !existing.columns().equals(columns)) {
             existing.store().setColumns(columns);
         }
@@ -162,6 +176,7 @@ public final class ReplicaStores {
     /** Replaces all collections with those of a checkpoint or snapshot, and discards their previous stores. */
     public void load(CatalogEntry saved, IntFunction<CollectionStore> storesById) {
         pins.clear();
+        eraseHistory(collections.allIncludingDropped());
         damagedDrops.clear();
         publish(
                 collections.apply(saved, definition -> new Collection(definition, storesById.apply(definition.id()))),

@@ -4,11 +4,13 @@ import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
+import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ActivateFeatureVersionDecoder;
 import io.grape.codecs.sbe.ChangePinDecoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MarkTimeDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SetCatalogDecoder;
 import io.grape.codecs.sbe.SetLimitsDecoder;
@@ -50,6 +52,8 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     /** The number of points that could be stored in the time of a full slice of an {@link EntryTask}. */
     private static final int WORK_PER_SLICE = 200;
 
+    private static final long NO_SESSION = -1;
+
     private static final Logger LOG = LoggerFactory.getLogger(StateMachine.class);
 
     private final WriteDeduplicator deduplicator;
@@ -81,6 +85,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     private long timeAdvances;
     private long appliedWork;
     private long lastWriteIndex;
+    private long markedIndex = -1;
     private long activationIndex;
 
     /** Creates the state before the first entry. {@code replies} receives the outcome of each write. */
@@ -243,6 +248,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
         version = 2 * appliedIndex - 1;
         deduplicator.effects().reset(appliedIndex);
         stores.setIndex(appliedIndex);
+        stores.history().timeline().onSnapshot();
         stores.spills().load(state, storesById);
         loadGroupState(appliedIndex, catalog, StateCodec.decodeCommands(bytes), storesById);
         deduplicator.load(bytes);
@@ -284,6 +290,9 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     @HotPath
     private void applyWrite() {
         lastWriteIndex = index;
+        if (request.has(RequestField.TABLE_EPOCH)) {
+            stores.history().timeline().onTime(request.acceptedAtMs());
+        }
         if (handlers().isSliced(request.operation())) {
             sampleBeforeEntry = sampleAt(version);
         }
@@ -367,6 +376,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
         int templateId = header.wrap(payload, offset).templateId();
         switch (templateId) {
             case TimeAdvanceDecoder.TEMPLATE_ID -> onTimeAdvance(payload, offset);
+            case MarkTimeDecoder.TEMPLATE_ID -> onMarkTime(payload, offset);
             case SetCatalogDecoder.TEMPLATE_ID -> setCatalog(CatalogEntry.decode(payload, offset));
             case SetLimitsDecoder.TEMPLATE_ID -> setLimits(StateLimits.decode(payload, offset));
             case ActivateFeatureVersionDecoder.TEMPLATE_ID -> onActivate(payload, offset);
@@ -390,6 +400,23 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
                         backupVersion(lastWriteIndex),
                         stores.collections().live(),
                         replies);
+    }
+
+    private void onMarkTime(DirectBuffer payload, int offset) {
+        MarkTimeDecoder mark = new MarkTimeDecoder().wrapAndApplyHeader(payload, offset, header);
+        stores.history().timeline().onTime(mark.timeMs());
+        markedIndex = index;
+        timeAdvances++;
+        if (mark.sessionId() != NO_SESSION) {
+            replies.written(mark.sessionId(), mark.correlationId(), index, 0, false);
+        }
+    }
+
+    /** Call before a command changes the catalog or the shards. Only a leader of release 0.5 proposes one without marking its time. */
+    protected final void beforeTimedCommand() {
+        if (featureVersion < FeatureVersion.V6 && markedIndex != index - 1) {
+            stores.history().timeline().onUnknownTime();
+        }
     }
 
     private void onActivate(DirectBuffer payload, int offset) {
@@ -447,7 +474,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
         return appliedWork;
     }
 
-    /** Returns the number of {@code TimeAdvance} entries that this instance has applied. Apply thread only. */
+    /** Returns the number of {@code TimeAdvance} and {@code MarkTime} entries that this instance has applied. Apply thread only. */
     public long timeAdvances() {
         return timeAdvances;
     }
