@@ -15,17 +15,17 @@ if TYPE_CHECKING:
     from grapedb._features import Changes, DroppedCollection, GrapeClient, History, LoadResult, RewindResult
 
 __all__ = [
-    "Client",
     "Changes",
+    "Client",
     "DroppedCollection",
     "GrapeClient",
     "GrapeError",
     "History",
     "LoadResult",
-    "RewindResult",
     "Node",
     "RejectedRows",
     "RemoteClient",
+    "RewindResult",
     "connect",
     "start",
 ]

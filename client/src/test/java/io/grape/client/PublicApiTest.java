@@ -28,7 +28,7 @@ class PublicApiTest {
                 .containsExactlyInAnyOrder(words("""
                 GrapeClient ClientConfig RetryAdvice CollectionClient CallbackClient ChangeFeed
                 BulkClient BatchIngestor SequencedWrites RowTransfer ClusterSnapshot ClusterAdmin ShardAdmin NodeClient
-                TextEmbedder LayoutChange Retries
+                TextEmbedder LayoutChange Retries PastCollection collection.History
                 collection.CollectionInfo collection.Consistency collection.Position collection.QueryResult collection.QueryOutcome
                 collection.GroupPlan collection.ScrollPage collection.CountResult collection.WriteResult
                 collection.UpdateException bulk.PointBatch bulk.EncodedRow feed.Change feed.ChangesPage

@@ -102,8 +102,8 @@ final class RewindCommand extends ClientCommand {
                     result.expired()));
         }
         if (result.undoTime() != null) {
-            lines.add("To undo this, rewind " + (isOnlyMissing ? "without --only-missing " : "") + "to "
-                    + result.undoTime());
+            lines.add("To undo this, repeat the command with --to " + result.undoTime()
+                    + (isOnlyMissing ? " and without --only-missing" : ""));
         }
         return lines.stream();
     }

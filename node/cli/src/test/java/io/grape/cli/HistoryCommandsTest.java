@@ -145,7 +145,7 @@ class HistoryCommandsTest {
         assertThat(run(ExitCode.USAGE, rewind)).contains("would restore 25", "add --yes");
         assertThat(contents("films")).isEqualTo(bad);
         String undoTime =
-                run(ExitCode.OK, rewind + " --yes").replaceFirst("(?s).*To undo this, rewind to (\\S+).*", "$1");
+                run(ExitCode.OK, rewind + " --yes").replaceFirst("(?s).*repeat the command with --to (\\S+).*", "$1");
         assertThat(contents("films")).isEqualTo(good);
         assertThat(run(ExitCode.OK, rewind + " --yes"))
                 .contains("0 points restored, 0 reverted, 0 deleted")

@@ -89,7 +89,7 @@ export function historyPage(name, signal) {
     openDialog(`Rewind "${name}" to ${planned.to}?`, h('p', {}, `This would leave ${effect(planned)}`), confirm, async () => {
       /** @type {Rewind} */
       const done = await run(`${path}/rewind`, { ...request, to: planned.to });
-      report(`Rewound: ${effect(done)}${done.undo_time ? ` To undo this, rewind all points to ${done.undo_time}.` : ''}`);
+      report(`Rewound: ${effect(done)}${done.undo_time ? ` To undo this, rewind to ${done.undo_time}, without "Only deleted points".` : ''}`);
     });
     return [];
   });

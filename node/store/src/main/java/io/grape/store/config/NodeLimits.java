@@ -98,7 +98,6 @@ public record NodeLimits(
                 defaultValue = "86400",
                 min = 0,
                 max = 30 * 86400,
-                onJoin = OnJoin.COPIED,
                 description = "How far back a collection can be read or rewound; 0 keeps no history")
         int historySeconds,
 
