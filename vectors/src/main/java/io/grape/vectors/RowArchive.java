@@ -135,7 +135,7 @@ public final class RowArchive implements AutoCloseable {
                 .array();
     }
 
-    /** Returns the manifest, with a value of the caller's as its position. It is valid once its {@link StoreImage} is synced. */
+    /** Returns the manifest, with a value of the caller's as its position. It is valid once the files are synced. */
     public StoreManifest manifest(long position) {
         return table.manifest(position);
     }

@@ -38,7 +38,7 @@ public final class PastView implements AutoCloseable {
         return view;
     }
 
-    /** Returns the archives that complete the {@link #view} in {@link PastRows}. */
+    /** Returns the archives that complete the {@link #view} in {@code PastRows}. */
     public List<RowArchive> archives() {
         return archives;
     }
