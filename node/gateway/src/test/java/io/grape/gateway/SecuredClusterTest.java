@@ -72,7 +72,7 @@ class SecuredClusterTest {
         }
         // Shard keys are rows, not catalog entries.
         boolean changesKeys = request.matches(".* /collections/\\{name}/shards(/delete)?");
-        return changesKeys || request.contains("/points") ? Role.WRITE : Role.ADMIN;
+        return changesKeys || request.contains("/points") || request.endsWith("/rewind") ? Role.WRITE : Role.ADMIN;
     }
 
     @Test

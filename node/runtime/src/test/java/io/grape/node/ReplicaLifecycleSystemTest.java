@@ -178,7 +178,7 @@ class ReplicaLifecycleSystemTest {
         nodes.stop(nodeId);
         List<Path> manifests;
         try (Stream<Path> files = Files.list(nodes.directoryOf(nodeId).resolve("checkpoints/1"))) {
-            manifests = files.toList();
+            manifests = files.filter(Files::isRegularFile).toList();
         }
         for (Path manifest : manifests) {
             byte[] bytes = Files.readAllBytes(manifest);

@@ -151,7 +151,7 @@ public final class ReplicaPurge {
         return isDone;
     }
 
-    /** Reports the files that may still hold deleted data. Call after {@link #rewrite} is done. */
+    /** Erases earlier definitions, and reports the files that may still hold deleted data. Call after {@link #rewrite} is done. */
     public PurgeProgress findRemains() throws IOException {
         List<String> remaining = new ArrayList<>();
         if (Files.exists(setup.directories().discarded())) {
@@ -171,6 +171,12 @@ public final class ReplicaPurge {
             if (!active.contains(file.getFileName().toString())) {
                 remaining.add(file + holder);
             }
+        }
+        // The checkpoint saves the marks that precede the purge.
+        if (checkpointer.newestIndex() >= startIndex) {
+            stores.history().eraseDefinitions(isPurged);
+        } else if (remaining.isEmpty()) {
+            remaining.add(name + " awaits a checkpoint");
         }
         return new PurgeProgress(remaining, !remaining.isEmpty() && isCheckpointing());
     }

@@ -1,13 +1,16 @@
 package io.grape.store.history;
 
 import io.grape.platform.file.Directories;
+import io.grape.platform.file.DurableFile;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,11 +125,15 @@ final class CollectionArchive {
         }
     }
 
-    /** Deletes everything, including what earlier failures have left. */
+    /** Durably deletes everything, including what earlier failures have left. */
     void erase() throws IOException {
         close();
         segments = List.of();
-        Directories.deleteTree(directory);
+        if (Files.exists(directory)) {
+            Directories.deleteTree(directory);
+            // After a purge, a power failure must not bring it back.
+            DurableFile.syncDirectory(Objects.requireNonNull(directory.getParent()));
+        }
     }
 
     void close() {

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -227,6 +228,16 @@ public final class ReplicaHistory implements AutoCloseable {
             }
         });
         return done;
+    }
+
+    /** Erases the earlier definitions of some collections from the saved marks. Their index names and metadata may be deleted data too. */
+    public void eraseDefinitions(IntPredicate isErased) throws IOException {
+        Storage open = storage;
+        if (open != null) {
+            synchronized (open.marks()) {
+                open.marks().eraseDefinitions(isErased);
+            }
+        }
     }
 
     /** Returns the ids of the collections that have an archive. */

@@ -3,6 +3,7 @@ package io.grape.store.history;
 import io.grape.platform.Checksums;
 import io.grape.platform.file.Directories;
 import io.grape.platform.file.DurableFile;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -13,6 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -48,7 +51,15 @@ final class TimelineFiles {
 
     private record File(Path path, Position start, long bytes) {}
 
-    private record Frame(Position position, ByteBuffer marks, int endOffset) {}
+    private record Frame(Position position, ByteBuffer marks, int endOffset) {
+        List<Mark> decodeMarks() {
+            List<Mark> decoded = new ArrayList<>();
+            while (marks.hasRemaining()) {
+                decoded.add(Mark.decode(marks));
+            }
+            return decoded;
+        }
+    }
 
     /** @param fileSeconds how long a file is appended to, which delays its removal by as much */
     TimelineFiles(Path directory, long fileSeconds) {
@@ -98,10 +109,7 @@ final class TimelineFiles {
         if (index == end.index()) {
             return;
         }
-        int length = HEADER_BYTES + marks.stream().mapToInt(Mark::encodedLength).sum() + Integer.BYTES;
-        ByteBuffer frame = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
-        frame.putInt(length).putInt(FORMAT_VERSION).putLong(index).putLong(second);
-        marks.forEach(mark -> mark.encode(frame));
+        byte[] frame = encode(new Position(index, second), marks);
         boolean isNewFile = files.isEmpty()
                 || files.getLast().bytes() >= MAX_FILE_BYTES
                 || end.second() - files.getLast().start().second() >= fileSeconds;
@@ -111,16 +119,12 @@ final class TimelineFiles {
         File last = files.getLast();
         try {
             DurableFile.createDirectories(directory);
-            Files.write(
-                    last.path(),
-                    Checksums.putTrailer(frame).array(),
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.APPEND);
+            Files.write(last.path(), frame, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             DurableFile.sync(last.path());
             if (isNewFile) {
                 DurableFile.syncDirectory(directory);
             }
-            files.set(files.size() - 1, new File(last.path(), last.start(), last.bytes() + length));
+            files.set(files.size() - 1, new File(last.path(), last.start(), last.bytes() + frame.length));
             end = new Position(index, second);
         } catch (IOException failure) {
             LOG.warn(
@@ -128,6 +132,38 @@ final class TimelineFiles {
                     last.path(),
                     failure.toString());
             restart(index, second);
+        }
+    }
+
+    private static byte[] encode(Position position, List<Mark> marks) {
+        int length = HEADER_BYTES + marks.stream().mapToInt(Mark::encodedLength).sum() + Integer.BYTES;
+        ByteBuffer frame = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
+        frame.putInt(length).putInt(FORMAT_VERSION).putLong(position.index()).putLong(position.second());
+        marks.forEach(mark -> mark.encode(frame));
+        return Checksums.putTrailer(frame).array();
+    }
+
+    /** Durably replaces each earlier definition of some collections by a break. */
+    void eraseDefinitions(IntPredicate isErased) throws IOException {
+        Predicate<Mark> hasDefinition = mark -> mark.kind == Mark.Kind.DEFINITION && isErased.test(mark.collectionId);
+        for (int i = 0; i < files.size(); i++) {
+            File file = files.get(i);
+            List<Frame> frames = intactFrames(file);
+            // A damaged rest may hold a definition too. Without it, the next read still finds the file incomplete.
+            boolean isChanged = frames.isEmpty() || frames.getLast().endOffset() != file.bytes();
+            ByteArrayOutputStream content = new ByteArrayOutputStream();
+            for (Frame frame : frames) {
+                List<Mark> marks = frame.decodeMarks();
+                isChanged |= marks.stream().anyMatch(hasDefinition);
+                marks.replaceAll(mark ->
+                        hasDefinition.test(mark) ? new Mark(mark.collectionId, Mark.Kind.BREAK, mark.second, 0) : mark);
+                content.writeBytes(encode(frame.position(), marks));
+            }
+            if (isChanged) {
+                DurableFile.replace(
+                        directory, file.path().getFileName().toString(), ByteBuffer.wrap(content.toByteArray()));
+                files.set(i, new File(file.path(), file.start(), content.size()));
+            }
         }
     }
 
@@ -143,14 +179,10 @@ final class TimelineFiles {
                 dropOldest(i + 1);
                 return read(collectionId);
             }
-            for (Frame frame : frames) {
-                while (frame.marks().hasRemaining()) {
-                    Mark mark = Mark.decode(frame.marks());
-                    if (mark.concerns(collectionId)) {
-                        marks.add(mark);
-                    }
-                }
-            }
+            frames.stream()
+                    .flatMap(frame -> frame.decodeMarks().stream())
+                    .filter(mark -> mark.concerns(collectionId))
+                    .forEach(marks::add);
         }
         return marks;
     }
