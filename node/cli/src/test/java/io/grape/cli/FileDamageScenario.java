@@ -84,6 +84,7 @@ class FileDamageScenario {
         METADATA_MANIFEST("checkpoints/0/.*\\.checkpoint", true),
         MANIFEST("checkpoints/1/.*\\.checkpoint", true),
         MANIFEST_COPY(".*\\.checkpoint\\.copy", true),
+        HISTORY_MARKS(".*/history/.*\\.marks", true),
         ROWS(".*/rows-\\d+", false),
         REVISIONS(".*/revisions-\\d+", false),
         VECTORS(".*/segment-\\d+-\\d+", false),
