@@ -253,7 +253,7 @@ public final class ChaosRun {
                                         : nemesis.layouts().summary()),
                         "atomic: " + atomicWrites.summary(),
                         "backups: " + backups.summary(),
-                        "history: " + pastTimes.summary(),
+                        "past: " + pastTimes.summary(),
                         "purges: " + purges.summary(),
                         "outages: " + recoveryCheck.summary(),
                         "nodes (" + settings.threading() + (settings.hasTls() ? ", TLS): " : "): ") + logs.summary(),

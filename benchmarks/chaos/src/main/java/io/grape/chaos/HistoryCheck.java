@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * A time may be missing from the history, but must then be outside the reported range. Only {@link #stop} is thread-safe.
  */
 final class HistoryCheck implements Runnable {
+    private static final String NAME = "history";
     private static final int IDS = 300;
     private static final int DIMENSION = 64;
     private static final int TAGS = 7;
@@ -54,7 +55,6 @@ final class HistoryCheck implements Runnable {
     private final NavigableMap<Instant, Map<Long, Value>> states = new TreeMap<>();
     private @Nullable CollectionClient collection;
     private volatile boolean isStopped;
-    private int collections;
     private int compared;
     private int unavailable;
 
@@ -83,6 +83,7 @@ final class HistoryCheck implements Runnable {
                         throw failure;
                     }
                     collection = null;
+                    LockSupport.parkNanos(POLL_INTERVAL_NS);
                 }
             }
         }
@@ -127,8 +128,11 @@ final class HistoryCheck implements Runnable {
             points.clear();
             states.clear();
             CollectionSchema schema = CollectionSchema.of(DIMENSION, Metric.DOT);
-            collection = client.createCollection("history-" + ++collections, schema);
-            collection.setExpiry(EXPIRY_FIELD);
+            // A new id keeps a late write of an interrupted round out of the new collection.
+            client.findCollection(NAME).ifPresent(_ -> client.dropCollectionPermanently(NAME));
+            CollectionClient created = client.createCollection(NAME, schema);
+            created.setExpiry(EXPIRY_FIELD);
+            collection = client.collection(created.info());
         }
         CollectionClient target = client.collection(collection.info());
         for (int changes = random.nextInt(1, 5); changes > 0; changes--) {

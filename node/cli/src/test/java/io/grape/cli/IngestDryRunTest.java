@@ -88,6 +88,13 @@ class IngestDryRunTest {
             csv | 0,1~0.5,1.5~0,1~2.5,3.5 | row repeats the header
             csv --header | 0,1~0,1 | id 0  vector [0.0,1.0]
             csv | paper_id,user_id,x0,x1~2101.00010,-1,1,2 | payload {'paper_id':'2101.00010','user_id':-1}
+            """)
+    void mapsLayout(String arguments, String content, String expected) throws IOException {
+        assertThat(dryRun(arguments, content, ExitCode.OK)).contains("Mapping of", expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             csv | id;price;x0;x1~1;1.349,99;0,25;-0,5 | id 1  vector [0.25,-0.5]  payload {'price':1349.99}
             csv | 0,25;0,5~1,5;-2,5 | id 1  vector [1.5,-2.5]
             csv | n,x0,x1~'1,349',0.5,1.5 | payload {'n':1349}
@@ -121,7 +128,7 @@ class IngestDryRunTest {
             jsonl | {'a':'23/11/2026','n':'12','emb':[1,2]} | payload {'a':'2026-11-23','n':'12'}
             txt | 1.0e+00 2.5e+00 | id 0  vector [1.0,2.5]
             """)
-    void mapsLayout(String arguments, String content, String expected) throws IOException {
+    void readsSpellings(String arguments, String content, String expected) throws IOException {
         assertThat(dryRun(arguments, content, ExitCode.OK)).contains("Mapping of", expected);
     }
 

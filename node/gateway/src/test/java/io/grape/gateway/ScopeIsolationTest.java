@@ -230,6 +230,15 @@ abstract class ScopeIsolationTest {
                 r -> r.search(theirs, new float[] {1}, 1, filtered.withShardKey(ShardKey.of("a"))));
     }
 
+    private static ClientRequest pastRead(
+            ClientRequest request, Operation operation, CollectionInfo theirs, ExportRange range) {
+        return switch (operation) {
+            case EXPORT_PINNED_ROWS -> request.exportPinnedRows(theirs, range, 1, 1, new byte[0]);
+            case READ_HISTORY -> request.readHistory(theirs, 0);
+            default -> request.exportPastRows(theirs, range, Instant.now().getEpochSecond(), new byte[0]);
+        };
+    }
+
     /** Has no default, so that a new operation does not compile without its attacks. */
     private List<UnaryOperator<ClientRequest>> attacks(Operation operation, CollectionInfo theirs) {
         CollectionInfo mine = scopes.attacker.fixedCollection("mine").info();
@@ -251,16 +260,11 @@ abstract class ScopeIsolationTest {
             case QUERY ->
                 List.of(r -> r.query(theirs, StageCodec.encode(List.of(new Stage.Count(Filter.all(), null)))));
             case EXPORT_ROWS -> List.of(r -> r.exportRows(theirs, range));
-            case EXPORT_PINNED_ROWS ->
-                List.of(r ->
-                        r.exportPinnedRows(theirs, range, 1, 1, new byte[0]).toGroup(1));
             case IMPORT_ROWS -> List.of(r -> r.importRows(theirs, rows).toGroup(1));
             // A pin reveals nothing. ScopedCopiesTest reads through one.
             case CHANGE_PIN, MARK_TIME -> List.of();
-            case READ_HISTORY -> List.of(r -> r.readHistory(theirs, 0).toGroup(1));
-            case EXPORT_PAST_ROWS ->
-                List.of(r -> r.exportPastRows(theirs, range, Instant.now().getEpochSecond(), new byte[0])
-                        .toGroup(1));
+            case EXPORT_PINNED_ROWS, READ_HISTORY, EXPORT_PAST_ROWS ->
+                List.of(r -> pastRead(r, operation, theirs, range).toGroup(1));
             case EMBED -> List.of(r -> r.embed(theirs.id(), 1, false, List.of("text"), "model", ""));
             case RECORD_MODEL -> List.of(r -> r.recordModel(theirs, "", "model"));
             case RECORD_BACKUP -> List.of(ClientRequest::recordBackup);
