@@ -655,6 +655,7 @@
         </group>
         <data name="automaticIndexes" id="14" type="varStringEncoding" description="JSON object with the paths of the automatic payload indexes by collection id; empty if there are none"/>
         <data name="recall" id="15" type="varStringEncoding" sinceVersion="8" description="JSON object with the measured recall by collection id; empty if no search was audited"/>
+        <data name="callerKeys" id="16" type="varStringEncoding" sinceVersion="8" description="JSON object with the shard keys to which the caller is limited, by collection id; empty if it has all"/>
     </sbe:message>
     <sbe:message name="StatusReply" id="45" description="Returns the status of a node and one of its replicas">
         <field name="sessionId" id="1" type="int64" description="Session id"/>

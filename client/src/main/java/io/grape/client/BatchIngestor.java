@@ -213,7 +213,7 @@ public final class BatchIngestor implements AutoCloseable {
         return submit(null, point.id(), point);
     }
 
-    /** Like {@link #add(Point)}, under an existing shard key. */
+    /** Like {@link #add(Point)}, under a shard key. */
     public CompletableFuture<WriteResult> add(ShardKey key, Point point) {
         return submit(key, point.id(), point);
     }
@@ -223,12 +223,13 @@ public final class BatchIngestor implements AutoCloseable {
         return submit(null, id, null);
     }
 
-    /** Like {@link #delete(PointId)}, under an existing shard key. */
+    /** Like {@link #delete(PointId)}, under a shard key. */
     public CompletableFuture<WriteResult> delete(ShardKey key, PointId id) {
         return submit(key, id, null);
     }
 
-    private CompletableFuture<WriteResult> submit(@Nullable ShardKey key, PointId id, @Nullable Point point) {
+    private CompletableFuture<WriteResult> submit(@Nullable ShardKey named, PointId id, @Nullable Point point) {
+        ShardKey key = named != null ? named : collection.impliedShardKey();
         PointId routingId = key == null ? id : new StoredIds(key).keyRecord();
         int shard = router.table().shardOf(collection.id(), routingId.high(), routingId.low());
         var future = new CompletableFuture<WriteResult>();

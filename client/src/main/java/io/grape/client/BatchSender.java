@@ -224,7 +224,7 @@ final class BatchSender {
         } else if (rest.size() > 1 && mayConcernOnePoint(error)) {
             Thread.ofVirtual().name("grape-lookup").start(() -> {
                 try {
-                    isolate(rest, error);
+                    isolate(rest);
                 } finally {
                     retry.run();
                 }
@@ -258,19 +258,10 @@ final class BatchSender {
     }
 
     /** Fails the writes that are certainly invalid, and halves the batch size for the others. Blocks. */
-    private void isolate(List<PendingWrite> rejected, GrapeException error) {
+    private void isolate(List<PendingWrite> rejected) {
         boolean isFirstRejection = rejected.stream().anyMatch(write -> write.maxBatchPoints == Integer.MAX_VALUE);
         rejected.forEach(write -> write.maxBatchPoints = Math.ceilDiv(rejected.size(), 2));
         boolean canCheck = isFirstRejection && tryRefreshSchema();
-        List<PendingWrite> underNamedKey = rejected.stream()
-                .filter(write ->
-                        String.valueOf(write.key).equals(error.details().subject()))
-                .toList();
-        // An error abbreviates a long key, so its subject can match several.
-        if (error.code() == ErrorCode.UNKNOWN_SHARD_KEY
-                && underNamedKey.stream().map(write -> write.key).distinct().count() == 1) {
-            underNamedKey.forEach(write -> write.error = error);
-        }
         for (PendingWrite write : rejected) {
             if (canCheck && write.error == null) {
                 write.error = violationOf(write);

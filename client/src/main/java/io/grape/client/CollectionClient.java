@@ -568,7 +568,8 @@ public final class CollectionClient {
     }
 
     /**
-     * Creates a shard key. This is an ordinary write to the key's group, and needs the same permission.
+     * Creates a shard key, as the first upsert under it does. This is an ordinary write to the key's group, and needs the
+     * same permission.
      *
      * @throws GrapeException with {@code SHARD_KEY_EXISTS}, or {@code BAD_REQUEST} unless the collection has custom sharding
      */
@@ -669,11 +670,17 @@ public final class CollectionClient {
      * payloads before the future completes. Cancelling it does not undo the parts that were sent.
      */
     public CompletableFuture<WriteResult> updateAsync(List<? extends Update> operations) {
-        return binding.update(router, KeyedWrites.perKey(operations, options.shardKeys()), options.source());
+        return binding.update(router, perKey(operations), options.source());
     }
 
     /** Throws what {@link #update(List)} would before sending anything. */
     void checkUpdate(List<Update> operations) {
-        binding.checkUpdate(router, KeyedWrites.perKey(operations, options.shardKeys()), options.source());
+        binding.checkUpdate(router, perKey(operations), options.source());
+    }
+
+    /** Reads need no such default, because the nodes confine them to the keys that the caller has at that time. */
+    private List<Update> perKey(List<? extends Update> operations) {
+        ShardKey implied = options.shardKeys() == null ? info().impliedShardKey() : null;
+        return KeyedWrites.perKey(operations, implied == null ? options.shardKeys() : ShardKeySelector.of(implied));
     }
 }

@@ -211,7 +211,8 @@ public final class ReplyFrames {
                 .collectionId(definition.id())
                 .points(5)
                 .definition(new String(CatalogCodec.encodeDefinition(definition), StandardCharsets.UTF_8)));
-        return toFrame(buffer, encoder.automaticIndexes("").recall("").limit());
+        return toFrame(
+                buffer, encoder.automaticIndexes("").recall("").callerKeys("").limit());
     }
 
     /** Encodes the routes of a cluster in which one node leads the metadata group and the only data group. */

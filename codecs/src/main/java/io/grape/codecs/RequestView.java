@@ -30,6 +30,7 @@ public final class RequestView {
     public static final long ANY_NAME = 0;
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final UnsafeBuffer shardKeyView = new UnsafeBuffer(0, 0);
     private Operation operation = Operation.STATUS;
     private DirectBuffer buffer = new UnsafeBuffer(0, 0);
     private int offset;
@@ -266,18 +267,32 @@ public final class RequestView {
                 pointOffset(point) + DeleteDecoder.PointsDecoder.expectedVersionEncodingOffset(), LITTLE_ENDIAN);
     }
 
-    /** Returns whether the listed points belong to a shard key, which then determines their shard. */
+    /** Returns whether a search or the listed points belong to a shard key, which then determines their shard. */
     @HotPath
     public boolean hasShardKey() {
-        return buffer.getInt(pointOffset(pointCount()), LITTLE_ENDIAN) > 0;
+        return buffer.getInt(shardKeyOffset(), LITTLE_ENDIAN) > 0;
     }
 
-    /** Returns a copy of the encoded shard key of the listed points. */
+    /** Returns that shard key in its encoded form, which is valid until the next call. */
+    @HotPath
+    public DirectBuffer shardKeyView() {
+        int start = shardKeyOffset();
+        shardKeyView.wrap(buffer, start + Integer.BYTES, buffer.getInt(start, LITTLE_ENDIAN));
+        return shardKeyView;
+    }
+
+    /** Returns a copy of {@link #shardKeyView}. */
     public byte[] shardKey() {
-        int start = pointOffset(pointCount());
-        byte[] key = new byte[buffer.getInt(start, LITTLE_ENDIAN)];
-        buffer.getBytes(start + Integer.BYTES, key);
+        byte[] key = new byte[shardKeyView().capacity()];
+        shardKeyView.getBytes(0, key);
         return key;
+    }
+
+    @HotPath
+    private int shardKeyOffset() {
+        return operation == Operation.SEARCH
+                ? offset + MessageHeaderDecoder.ENCODED_LENGTH + blockLength
+                : pointOffset(pointCount());
     }
 
     @HotPath

@@ -1,12 +1,14 @@
 package io.grape.client.collection;
 
 import io.grape.model.Vector;
+import io.grape.model.key.ShardKey;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.MeasuredRecall;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorColumn;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a collection at one moment, and identifies it in requests. Obtain it once from
@@ -22,6 +24,8 @@ import java.util.List;
  * @param automaticIndexes sorted paths of the payload fields that some group leader indexes because filters scanned them
  * @param bytes stored size of one copy of the points, without indexes
  * @param recall what the group leaders have measured of the searches that they served; of several groups, the worst
+ * @param callerKeys the shard keys to which the client's API key or token is limited, or none if it has all. With a limit,
+ *     {@code points} counts only these keys, and the other counts are 0.
  */
 public record CollectionInfo(
         CollectionDefinition definition,
@@ -30,11 +34,17 @@ public record CollectionInfo(
         long unindexedPayloads,
         List<String> automaticIndexes,
         long bytes,
-        List<MeasuredRecall> recall) {
+        List<MeasuredRecall> recall,
+        List<ShardKey> callerKeys) {
     /** Describes a collection without automatic indexes, a size or audited searches. */
     public CollectionInfo(CollectionDefinition definition, long points, long unindexedVectors, long unindexedPayloads) {
-        this(definition, points, unindexedVectors, unindexedPayloads, List.of(), 0, List.of());
+        this(definition, points, unindexedVectors, unindexedPayloads, List.of(), 0, List.of(), List.of());
     }
+    /** Returns the shard key that the client's writes need not name, because it is limited to that one; otherwise null. */
+    public @Nullable ShardKey impliedShardKey() {
+        return callerKeys.size() == 1 ? callerKeys.getFirst() : null;
+    }
+
     /** Returns the id, which the cluster never reuses and a rename does not affect. */
     public int id() {
         return definition.id();

@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param name the key name or another identifier; it is logged, so it must not be secret
  * @param role the granted role
  * @param collections the scope: names of collections, or prefixes of names followed by {@code *}
+ * @param shardKeys the shard keys to which an API key is limited in each of these collections, or null for all
  * @param token the further limits of a caller that presented a token, or null for an API key
  */
 public record Principal(
         String name,
         Role role,
         List<String> collections,
+        @Nullable ShardKeyScope shardKeys,
         @Nullable Token token) {
     /** The scope that includes every collection and the cluster itself. */
     public static final List<String> UNSCOPED = List.of("*");
@@ -26,7 +28,7 @@ public record Principal(
     public static final Principal ANONYMOUS = new Principal("anonymous", Role.ADMIN);
 
     /** Stands for a caller without a valid key or an open session. No key can have its name. */
-    public static final Principal UNKNOWN = new Principal("(unknown)", Role.READ, List.of());
+    public static final Principal UNKNOWN = new Principal("(unknown)", Role.READ, List.of(), ShardKeyScope.NONE, null);
 
     /** Starts the name under which a restore loads a collection. */
     public static final String STAGING_PREFIX = "_restoring-";
@@ -45,9 +47,9 @@ public record Principal(
         collections = List.copyOf(collections);
     }
 
-    /** Creates the principal of an API key. */
+    /** Creates the principal of an API key that has all shard keys. */
     public Principal(String name, Role role, List<String> collections) {
-        this(name, role, collections, null);
+        this(name, role, collections, null, null);
     }
 
     /** Creates an unscoped principal. */
@@ -55,10 +57,22 @@ public record Principal(
         this(name, role, UNSCOPED);
     }
 
-    /** Returns whether access is limited to some collections. */
+    /** Returns whether access is limited to some collections or shard keys. */
     @HotPath
     public boolean isScoped() {
-        return !collections.contains("*");
+        return shardKeys != null || !collections.contains("*");
+    }
+
+    /** Returns whether access to any collection is limited to some of its shard keys. */
+    @HotPath
+    public boolean isLimitedToShardKeys() {
+        return shardKeys != null || (token != null && !token.shardKeys().isEmpty());
+    }
+
+    /** Returns the shard keys to which access to a collection is limited, or null for all. */
+    @HotPath
+    public @Nullable ShardKeyScope shardKeysOn(String collection, List<String> aliases) {
+        return token == null ? shardKeys : token.shardKeysOn(collection, aliases);
     }
 
     /**
@@ -90,6 +104,9 @@ public record Principal(
 
     /** Returns a value that is equal for callers with one share. Scoped tokens have one, because any number can be signed. */
     public List<String> shareHolder() {
+        if (shardKeys != null) {
+            return List.of(":shard keys " + shardKeys.names());
+        }
         return token != null && isScoped() ? ALL_TOKENS : collections;
     }
 
@@ -127,7 +144,10 @@ public record Principal(
         if (token != null) {
             return "the claim 'access' of the token does not permit " + action + "; use a token with wider access";
         }
-        return "API key '" + name + "' does not permit " + action + ", because it is limited to the collections "
-                + collections + "; use a key with a wider scope";
+        String limit = shardKeys == null
+                ? "the collections " + collections
+                : "the points of the shard keys " + shardKeys.names() + " in the collections " + collections;
+        return "API key '" + name + "' does not permit " + action + ", because it is limited to " + limit
+                + "; use a key with a wider scope";
     }
 }

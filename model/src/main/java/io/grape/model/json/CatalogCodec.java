@@ -2,6 +2,7 @@ package io.grape.model.json;
 
 import io.grape.codecs.FeatureVersion;
 import io.grape.model.PayloadPath;
+import io.grape.model.key.ShardKey;
 import io.grape.model.rules.RequiredVersion;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
@@ -73,6 +74,16 @@ public final class CatalogCodec {
     /** Decodes the result of {@link #encodeAutomaticIndexes}, which never enters a log. */
     public static Map<Integer, List<String>> decodeAutomaticIndexes(String json) {
         return decodeById(json, JsonNode::asString);
+    }
+
+    /** Encodes the shard keys to which a caller is limited, by collection id. */
+    public static String encodeCallerKeys(Map<Integer, List<ShardKey>> keysById) {
+        return encodeById(keysById, ShardKeyCodec::encodeKey);
+    }
+
+    /** Decodes the result of {@link #encodeCallerKeys}, which never enters a log. */
+    public static Map<Integer, List<ShardKey>> decodeCallerKeys(String json) {
+        return decodeById(json, key -> ShardKeyCodec.key(Input.of(key)));
     }
 
     /** Encodes lists by collection id, without the empty ones. Returns the empty string if all are. */

@@ -15,7 +15,7 @@ public sealed interface ShardKeySelector {
     }
 
     /**
-     * A read sees the points of all these keys, and a write is repeated under each. Every key must exist.
+     * A read sees the points of all these keys, and a write is repeated under each.
      *
      * @param keys the keys; repetitions are dropped
      */

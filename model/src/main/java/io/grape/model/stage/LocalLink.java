@@ -1,6 +1,7 @@
 package io.grape.model.stage;
 
 import io.grape.codecs.sbe.Consistency;
+import io.grape.model.key.ShardKey;
 import io.grape.model.schema.CollectionDefinition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ public interface LocalLink {
             int groupId, int collectionId, long nameHash, Consistency consistency, long minPosition, int timeoutMs) {}
 
     /** A collection with its counts in all groups. */
-    record Listed(CollectionDefinition definition, CollectionCounts counts) {}
+    record Listed(CollectionDefinition definition, List<ShardKey> callerKeys, CollectionCounts counts) {}
 
     /** Collections at a revision of the catalog that every group has. */
     record Listing(List<Listed> collections, long revision) {}

@@ -121,7 +121,7 @@ public sealed interface Stage {
     }
 
     /**
-     * Lists shard keys that exist. Unlike in other stages, naming an unknown key is not an error.
+     * Lists shard keys that exist.
      *
      * @param shardKey the keys to look for, or null for a page of all keys
      * @param fromPrefix inclusive first prefix of that page, unsigned

@@ -73,7 +73,7 @@ public sealed interface Update {
 
     /**
      * Confines this operation to a shard key, or repeats it under several. A collection with custom sharding requires
-     * this, and others reject it. The operation fails with {@code UNKNOWN_SHARD_KEY} if a key does not exist.
+     * this, and others reject it. An upsert creates a key that does not exist, and other operations find no points under it.
      */
     default Keyed shardKey(ShardKeySelector selector) {
         return new Keyed(this, selector);

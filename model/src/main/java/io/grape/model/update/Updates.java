@@ -258,4 +258,9 @@ public final class Updates {
                             + "; store large documents elsewhere and put a reference in the payload");
         }
     }
+
+    /** Returns whether an operation may store a new point, for which its shard key must exist. */
+    public static boolean mayInsert(Update update) {
+        return unwrapped(update) instanceof Update.Upsert upsert && upsert.mode() != Update.Mode.UPDATE_ONLY;
+    }
 }

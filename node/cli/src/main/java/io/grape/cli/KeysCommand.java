@@ -4,7 +4,11 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.common.security.Principal;
+import io.grape.common.security.ShardKeyScope;
+import io.grape.model.json.ShardKeyCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.ShardKeyScopes;
 import io.grape.server.security.ApiKey;
 import io.grape.server.security.KeyFile;
 import io.grape.server.security.SigningSecret;
@@ -35,6 +39,7 @@ import tools.jackson.databind.node.ObjectNode;
         footer = {
             "  grape keys add reporting --role read --file keys.yaml",
             "  grape keys add shop --role write --collections products,orders --file keys.yaml",
+            "  grape keys add acme --role write --collections handbook --shard-key acme --file keys.yaml",
             "  GRAPE_API_KEY=grape_reporting_... grape search --collection words --id 17",
             "  grape keys remove reporting --file keys.yaml"
         })
@@ -64,6 +69,13 @@ final class KeysCommand extends BaseCommand implements Runnable {
                     @Nullable
                     List<String> collections,
             @Option(
+                            names = "--shard-key",
+                            paramLabel = "KEY",
+                            description = "Limit the key to the points of this shard key; may be repeated. "
+                                    + "7 is a number, and '\"7\"' is a string (default: no limit)")
+                    @Nullable
+                    List<ShardKey> shardKeys,
+            @Option(
                             names = "--file",
                             required = true,
                             paramLabel = "FILE",
@@ -82,14 +94,14 @@ final class KeysCommand extends BaseCommand implements Runnable {
         }
         ApiKey.Generated generated =
                 ApiKey.generate(name, role, collections == null ? Principal.UNSCOPED : collections, new SecureRandom());
-        keys.add(generated.key());
+        keys.add(shardKeys == null ? generated.key() : generated.key().limitedTo(shardKeys));
         KeyFile.write(file, keys, Files.exists(file) ? KeyFile.readSecret(file) : null);
         out().println(generated.token());
         return ExitCode.OK;
     }
 
     @Command(
-            description = "Lists key names, roles and collections.",
+            description = "Lists key names, roles, collections and shard keys.",
             footer = "  grape keys list --file keys.yaml --json")
     int list(
             @Option(names = "--file", required = true, paramLabel = "FILE", description = "API key file") Path file,
@@ -102,6 +114,10 @@ final class KeysCommand extends BaseCommand implements Runnable {
 
     private static JsonNode json(ApiKey key) {
         ObjectNode json = Trees.object().put("name", key.name()).set("role", Trees.scalar(key.role()));
+        ShardKeyScope shardKeys = key.shardKeys();
+        if (shardKeys != null) {
+            json.set("shardKeys", Trees.array(ShardKeyScopes.keysOf(shardKeys), ShardKeyCodec::encodeKey));
+        }
         return key.principal().isScoped()
                 ? json.set("collections", Trees.array(key.collections(), Trees::scalar))
                 : json;
@@ -109,7 +125,10 @@ final class KeysCommand extends BaseCommand implements Runnable {
 
     private static String line(ApiKey key) {
         String role = key.role().name().toLowerCase(Locale.ROOT);
-        return String.format(Locale.ROOT, "%-32s %-6s %s", key.name(), role, String.join(",", key.collections()));
+        ShardKeyScope shardKeys = key.shardKeys();
+        String scope =
+                String.join(",", key.collections()) + (shardKeys == null ? "" : " shard keys " + shardKeys.names());
+        return String.format(Locale.ROOT, "%-32s %-6s %s", key.name(), role, scope);
     }
 
     @Command(

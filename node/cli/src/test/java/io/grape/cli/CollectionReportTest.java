@@ -41,7 +41,8 @@ class CollectionReportTest {
                         0,
                         List.of("metadata.source"),
                         0,
-                        List.of(new MeasuredRecall("", "filtered", 0.9612, 0.004, 300, 2048, true))));
+                        List.of(new MeasuredRecall("", "filtered", 0.9612, 0.004, 300, 2048, true)),
+                        List.of()));
         return out.toString();
     }
 }

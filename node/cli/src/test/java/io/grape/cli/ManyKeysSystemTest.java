@@ -171,7 +171,7 @@ class ManyKeysSystemTest {
     void executingNodeAppliesARoleAndARevocationThatTheGatewayDoesNotKnow() throws IOException {
         assertThat(status(CHANGING.token(), "PUT", "/c0")).isEqualTo(409);
         ApiKey key = CHANGING.key();
-        writeKeys(leader, new ApiKey(key.name(), Role.READ, key.collections(), key.salt(), key.hash()));
+        writeKeys(leader, new ApiKey(key.name(), Role.READ, key.collections(), null, key.salt(), key.hash()));
         Wait.until("the lower role to apply", () -> status(CHANGING.token(), "PUT", "/c0") == 403);
         writeKeys(leader);
         Wait.until("the revocation to apply", () -> status(CHANGING.token(), "PUT", "/c0") == 401);

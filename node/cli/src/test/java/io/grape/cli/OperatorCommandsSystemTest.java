@@ -213,6 +213,52 @@ class OperatorCommandsSystemTest {
     }
 
     @Test
+    void keyOfOneShardKeyImportsAndReadsWithoutNamingIt() throws Exception {
+        int port = FreePorts.find(1).getFirst();
+        Path keys = directory.resolve("keys.yaml");
+        String[] admin = {
+            "-e",
+            "localhost:" + port,
+            "-c",
+            "notes",
+            "--api-key-file",
+            addKey(keys, "boss", "admin").toString()
+        };
+        String[] add = {"keys", "add", "seven", "--shard-key", "\"7\"", "--file", keys.toString()};
+        assertThat(run(concat(add, "--role=admin"))).isNotEqualTo(ExitCode.OK);
+        assertThat(err.toString()).contains("use the role read or write");
+        assertThat(run(concat(add, "--role=write"))).isEqualTo(ExitCode.OK);
+        String[] tenant = admin.clone();
+        tenant[5] = Files.writeString(directory.resolve("seven.key"), out.toString())
+                .toString();
+        assertThat(run("keys", "list", "--json", "--file", keys.toString())).isEqualTo(ExitCode.OK);
+        assertThat(out.toString()).contains("\"shardKeys\":[\"7\"]");
+        String rows = Files.writeString(directory.resolve("rows.jsonl"), "{\"id\": 1, \"vector\": [1, 0]}")
+                .toString();
+
+        try (var _ = GrapeNode.launch(NodeConfigFile.single(
+                directory.resolve("data"),
+                port,
+                Map.of("GRAPE_SECURITY_KEYS_FILE", keys.toString(), "GRAPE_HTTP_ENABLED", "false")))) {
+            assertThat(run(concat(new String[] {"ingest", rows, "--create", "--shard-key", "7"}, admin)))
+                    .isEqualTo(ExitCode.OK);
+
+            assertThat(run(concat(new String[] {"ingest", rows, "--delete-missing"}, tenant)))
+                    .as(err.toString())
+                    .isEqualTo(ExitCode.OK);
+
+            assertThat(run(concat(new String[] {"collection", "count"}, tenant)))
+                    .isEqualTo(ExitCode.OK);
+            assertThat(out.toString()).isEqualToIgnoringWhitespace("1");
+            assertThat(run(concat(new String[] {"collection", "count"}, admin))).isEqualTo(ExitCode.OK);
+            assertThat(out.toString()).isEqualToIgnoringWhitespace("2");
+            assertThat(run(concat(new String[] {"export", rows + ".jsonl"}, tenant)))
+                    .isEqualTo(ExitCode.REJECTED);
+            assertThat(err.toString()).contains("limited to the points of the shard keys");
+        }
+    }
+
+    @Test
     void keysAreAddedListedAndRemoved() throws Exception {
         Path keys = directory.resolve("keys.yaml");
         addKey(keys, "one", "write");

@@ -69,12 +69,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Attacks another scope through every entry of the tables of routes, gRPC methods and native operations, and through every
  * shared budget. An entry that is neither denied nor has an attack here fails. Each kind of {@link
- * #credential} has a subclass.
+ * #credential} has a subclass, and {@link ShardKeyIsolationTest} walks the same tables within one collection.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ScopeIsolationTest {
     /** Bodies of which at least one is valid for each route that takes a collection. */
-    private static final List<String> BODIES = List.of(
+    static final List<String> BODIES = List.of(
             "{}",
             "{'ids':[1]}",
             "{'key':'a'}",
@@ -230,7 +230,7 @@ abstract class ScopeIsolationTest {
                 r -> r.search(theirs, new float[] {1}, 1, filtered.withShardKey(ShardKey.of("a"))));
     }
 
-    private static ClientRequest pastRead(
+    static ClientRequest pastRead(
             ClientRequest request, Operation operation, CollectionInfo theirs, ExportRange range) {
         return switch (operation) {
             case EXPORT_PINNED_ROWS -> request.exportPinnedRows(theirs, range, 1, 1, new byte[0]);

@@ -10,6 +10,7 @@ import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Host;
 import io.grape.gateway.http.Route;
 import io.grape.gateway.relay.Relay;
+import io.grape.model.key.ShardKey;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.testing.Wait;
@@ -65,6 +66,8 @@ public final class TestCluster implements AutoCloseable {
 
     private final ApiKey.Generated neighbour =
             ApiKey.generate("neighbour", Role.ADMIN, List.of("theirs*"), new SecureRandom());
+
+    private final ApiKey.Generated ann = ApiKey.generate("ann", Role.WRITE, new SecureRandom());
 
     /** Returns one node without keys that lives as long as the JVM. Use unique collection names, and do not close it. */
     public static synchronized TestCluster shared() {
@@ -137,7 +140,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private Path createKeys(Path file) throws IOException {
-        List<ApiKey> stored = new ArrayList<>(List.of(scoped.key(), neighbour.key()));
+        List<ApiKey> stored = new ArrayList<>(
+                List.of(scoped.key(), neighbour.key(), ann.key().limitedTo(List.of(ShardKey.of("ann")))));
         for (Role role : Role.values()) {
             ApiKey.Generated key = ApiKey.generate(role.name().toLowerCase(Locale.ROOT), role, new SecureRandom());
             keys.put(role, key.token());
@@ -263,6 +267,11 @@ public final class TestCluster implements AutoCloseable {
     /** Returns an admin key for the collections whose names start with "theirs". */
     public String neighbourKey() {
         return neighbour.token();
+    }
+
+    /** Returns a write key for the shard key "ann" of every collection. */
+    public String annsKey() {
+        return ann.token();
     }
 
     /** Returns a token that every secured cluster accepts. Single quotes in the claims stand for double ones. */

@@ -232,19 +232,17 @@ class CallbackReadsSystemTest {
     @Test
     void shardKeyMustFitTheCollection() {
         assertKeyFails(ErrorCode.BAD_REQUEST, "does not have custom sharding", plain, KEYS.getFirst());
-        assertKeyFails(ErrorCode.UNKNOWN_SHARD_KEY, "not found", keyed, ShardKey.of("unknown"));
         String missing = "Shard key not specified";
         assertFails(ErrorCode.BAD_REQUEST, missing, () -> reads.search(keyed.info(), QUERY, 1, SearchOptions.DEFAULT));
         assertFails(ErrorCode.BAD_REQUEST, missing, () -> reads.get(keyed.info(), IDS, GetOptions.DEFAULT));
         assertThatThrownBy(() -> SearchOptions.DEFAULT.withShardKey(ShardKey.of("x".repeat(1025))))
                 .hasMessageContaining("1024");
 
-        ShardKey deleted = ShardKey.of("deleted");
-        keyed.createShardKey(deleted);
-        assertThat(reads.search(keyed.info(), QUERY, 1, SearchOptions.DEFAULT.withShardKey(deleted)))
+        ShardKey unknown = ShardKey.of("unknown");
+        assertThat(reads.search(keyed.info(), QUERY, 1, SearchOptions.DEFAULT.withShardKey(unknown)))
                 .isEmpty();
-        keyed.deleteShardKey(deleted);
-        assertKeyFails(ErrorCode.UNKNOWN_SHARD_KEY, "not found", keyed, deleted);
+        assertThat(reads.get(keyed.info(), IDS, GetOptions.DEFAULT.withShardKey(unknown)))
+                .isEmpty();
     }
 
     private static void assertKeyFails(ErrorCode code, String text, CollectionClient collection, ShardKey key) {

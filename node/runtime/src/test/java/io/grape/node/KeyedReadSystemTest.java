@@ -352,11 +352,11 @@ class KeyedReadSystemTest {
     }
 
     @Test
-    void unknownKeyIsAnErrorUnlessItHasAFallback() {
-        assertFailsWith(
-                ErrorCode.UNKNOWN_SHARD_KEY, () -> all.query(DENSE.shardKey(ShardKeySelector.of(KEY, UNKNOWN))));
-        assertFailsWith(
-                ErrorCode.UNKNOWN_SHARD_KEY, () -> all.withShardKey(UNKNOWN).count());
+    void unknownKeyHasNoPointsUnlessItHasAFallback() {
+        assertThat(all.query(DENSE.shardKey(ShardKeySelector.of(KEY, UNKNOWN))).hits())
+                .extracting(Hit::shardKey)
+                .containsOnly(KEY);
+        assertThat(all.withShardKey(UNKNOWN).count().points()).isZero();
         assertFailsWith(ErrorCode.BAD_REQUEST, () -> reference.withShardKey(KEY).count());
         assertFailsWith(ErrorCode.BAD_REQUEST, () -> reference.withShardKey(KEY).query(DENSE));
         for (ShardKeySelector selector : List.of(

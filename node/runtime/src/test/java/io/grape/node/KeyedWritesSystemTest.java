@@ -94,7 +94,7 @@ class KeyedWritesSystemTest {
             tenants = client.collection("tenants");
             assertCounters(2, 1);
             tenants.deleteShardKey(first);
-            assertThatThrownBy(() -> tenants.withShardKey(first).delete(1)).hasMessageContaining("not found");
+            assertThat(tenants.withShardKey(first).delete(1).changed()).isZero();
             tenants.createShardKey(first);
             assertThat(countWith(first, 2)).isZero();
             assertThat(countWith(second, 1)).isEqualTo(2);

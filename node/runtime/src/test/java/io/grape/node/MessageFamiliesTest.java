@@ -231,7 +231,7 @@ class MessageFamiliesTest {
         List<ShardKey> keys = List.of(ShardKey.of(""), ShardKey.of(1), ShardKey.of("1"), ShardKey.of("k".repeat(1024)));
         administer(admin -> keys.forEach(admin.createCollection("keyed", schema)::createShardKey));
         for (int round = 0; round < 40; round++) {
-            ShardKey key = round % 10 == 9 ? ShardKey.of("unknown") : keys.get(random.nextInt(keys.size()));
+            ShardKey key = round % 10 == 9 ? ShardKey.of("new" + round) : keys.get(random.nextInt(keys.size()));
             String name = pick("é", "b");
             List<Point> batch = ids().stream()
                     .distinct()
@@ -249,7 +249,7 @@ class MessageFamiliesTest {
                     points -> points.retrieveAsync(lookup).join());
             for (Function<CollectionClient, ?> call : calls) {
                 String outcome = same("keyed", points -> call.apply(points.withShardKey(key)));
-                assertThat(outcome.contains("Exception")).as(outcome).isEqualTo(!keys.contains(key));
+                assertThat(outcome).doesNotContain("Exception");
             }
             assertSamePoints("keyed");
         }

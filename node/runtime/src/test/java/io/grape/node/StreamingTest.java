@@ -154,10 +154,9 @@ class StreamingTest {
     }
 
     @Test
-    void unknownShardKeyFailsOnlyItsPoints() {
+    void ingestorCreatesUnknownShardKeys() {
         CollectionClient points = client.createCollection(
                 "keyed", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY));
-        // Errors abbreviate these keys to the same text.
         List<ShardKey> keys = IntStream.range(0, 10)
                 .mapToObj(i -> ShardKey.of(i < 6 ? "k".repeat(500) + i : "tenant" + i))
                 .toList();
@@ -168,12 +167,10 @@ class StreamingTest {
                 .mapToObj(i -> ingestor.add(keys.get(i % 10), Point.of(i / 10, ONE)))
                 .toList();
 
-        assertThatThrownBy(ingestor::close).hasMessageContaining("100 of 200 points");
-        for (int i = 0; i < outcomes.size(); i++) {
-            assertThat(codeOf(outcomes.get(i)))
-                    .isEqualTo(existing.contains(keys.get(i % 10)) ? ErrorCode.OK : ErrorCode.UNKNOWN_SHARD_KEY);
-        }
-        assertThat(points.count().points()).isEqualTo(100);
+        ingestor.close();
+
+        assertThat(outcomes).map(StreamingTest::codeOf).containsOnly(ErrorCode.OK);
+        assertThat(points.count().points()).isEqualTo(200);
     }
 
     @Test

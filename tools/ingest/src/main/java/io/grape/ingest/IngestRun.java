@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -364,6 +365,7 @@ record IngestRun(ClientConfig config, Inputs inputs, Import request, IngestSetti
                     : client.fixedCollection(request.collection).info();
             inputs.vectors().forEach(field -> requireVector(field, collection));
             request.modelByVector.forEach((vector, model) -> requireEmbedded(vector, model, collection));
+            Optional.ofNullable(collection.impliedShardKey()).ifPresent(inputs::defaultShardKey);
             requireSharding(collection);
             Map<UUID, Long> firstIds = new RowNumbering(client.collection(collection), inputs).firstIds(saved);
             client.collection(collection).createShardKeys(inputs.emptyKeys());

@@ -304,7 +304,7 @@ public final class CollectionBinding {
             CompletableFuture<WriteResult> attempt;
             try {
                 UpdateWrite write = prepare(router, used, resolved, source);
-                Map<String, Bm25> unrecorded = ModelClaims.unrecordedTexts(resolved, used.schema());
+                Map<String, Bm25> unrecorded = ModelClaims.unrecordedTexts(resolved, used);
                 if (!unrecorded.isEmpty() && !used.equals(afterRecording)) {
                     restartInBackground(() -> record(used, unrecorded));
                     return;

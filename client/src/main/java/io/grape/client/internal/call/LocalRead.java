@@ -95,7 +95,8 @@ record LocalRead(RequestRouter router, int collectionId, long nameHash, Consiste
                 counts.unindexedPayloads(),
                 counts.automaticIndexes(),
                 counts.bytes(),
-                counts.recall());
+                counts.recall(),
+                listed.callerKeys());
     }
 
     private LocalLink.Target target(int group, long timeoutNs) {

@@ -40,9 +40,9 @@ public final class ModelClaims {
     }
 
     /** Returns the options to record for each vector for which the operations have the first texts. */
-    static Map<String, Bm25> unrecordedTexts(List<Update> operations, CollectionSchema schema) {
+    static Map<String, Bm25> unrecordedTexts(List<Update> operations, CollectionInfo collection) {
         Map<String, Bm25> options = new TreeMap<>();
-        for (VectorColumn column : schema.columns()) {
+        for (VectorColumn column : collection.schema().columns()) {
             if (!RecordedBm25.isMissing(column.spec())) {
                 continue;
             }
@@ -57,7 +57,13 @@ public final class ModelClaims {
                 }
             }
         }
+        options.values().removeIf(first -> !needsRecord(collection, first));
         return options;
+    }
+
+    /** A caller that is limited to shard keys may not choose for the others, but can use the defaults without a record. */
+    private static boolean needsRecord(CollectionInfo collection, Bm25 options) {
+        return collection.callerKeys().isEmpty() || !options.equals(Bm25.DEFAULT);
     }
 
     /** Records the model of a dense vector, or throws if it has another. */
@@ -68,7 +74,7 @@ public final class ModelClaims {
     /** Records the options of a sparse vector, unless it has some, or the cluster's feature version is below 6. */
     public void recordBm25(CollectionInfo collection, String vector, Bm25 options) {
         VectorColumn column = collection.schema().column(vector);
-        if (!RecordedBm25.isMissing(column.spec())) {
+        if (!RecordedBm25.isMissing(column.spec()) || !needsRecord(collection, options)) {
             return;
         }
         boolean isEmpty = isEmpty(collection, column);

@@ -20,6 +20,7 @@ import io.grape.shards.ShardTable;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operations of one update. They stay whole if they {@linkplain #sharesOneGroup share a group} and fit a log entry.
@@ -70,6 +71,17 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
         List<Part> parts = new UpdateDivider(this, splitter).inParts();
         checkWriteRate(parts);
         return parts;
+    }
+
+    @Override
+    public @Nullable Write keyCreation() {
+        List<Update> creations = operations.stream()
+                .filter(Updates::mayInsert)
+                .flatMap(operation -> Stream.ofNullable(Updates.onlyShardKey(operation)))
+                .distinct()
+                .<Update>map(Update.KeyChange.CREATE_IF_ABSENT::shardKey)
+                .toList();
+        return creations.isEmpty() ? null : new UpdateWrite(collection, creations, scope);
     }
 
     /** A leader would always reject a part that exceeds its bucket, but only after other parts were applied. */

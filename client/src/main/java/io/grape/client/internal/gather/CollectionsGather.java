@@ -28,6 +28,7 @@ public final class CollectionsGather extends Gather {
     private final Map<Integer, CollectionCounts> counts = new HashMap<>();
     private final Map<Integer, Set<String>> automaticIndexes = new HashMap<>();
     private final Map<Integer, List<MeasuredRecall>> recall = new HashMap<>();
+    private String callerKeys = "";
     private long revision;
     private long minRevision = Long.MAX_VALUE;
 
@@ -75,6 +76,9 @@ public final class CollectionsGather extends Gather {
         });
         RecallCodec.decodeById(reply.recall())
                 .forEach((id, measured) -> recall.merge(id, measured, MeasuredRecall::worstOf));
+        if (part == 0) {
+            callerKeys = reply.callerKeys();
+        }
     }
 
     @Override
@@ -96,7 +100,8 @@ public final class CollectionsGather extends Gather {
                     .definition(definition);
         });
         merged.automaticIndexes(CatalogCodec.encodeAutomaticIndexes(automaticIndexes))
-                .recall(RecallCodec.encodeById(recall));
+                .recall(RecallCodec.encodeById(recall))
+                .callerKeys(callerKeys);
         target.onReply(merged.sbeTemplateId(), frame, 0, merged.limit());
     }
 }

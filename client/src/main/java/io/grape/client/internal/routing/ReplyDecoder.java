@@ -80,10 +80,11 @@ public final class ReplyDecoder {
 
     public static Listing collections(DirectBuffer buffer, int offset, List<Position> positions) {
         var reply = new CollectionsReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-        // The automatic indexes and the recall follow the collections.
+        // The automatic indexes, the recall and the caller's keys follow the collections.
         reply.collections().forEach(CollectionsDecoder::sbeSkip);
         var automatic = CatalogCodec.decodeAutomaticIndexes(reply.automaticIndexes());
         var recall = RecallCodec.decodeById(reply.recall());
+        var callerKeys = CatalogCodec.decodeCallerKeys(reply.callerKeys());
         List<CollectionInfo> list = new ArrayList<>();
         for (CollectionsDecoder entry : reply.sbeRewind().collections()) {
             byte[] json = new byte[entry.definitionLength()];
@@ -95,7 +96,8 @@ public final class ReplyDecoder {
                     entry.unindexedPayloads(),
                     automatic.getOrDefault(entry.collectionId(), List.of()),
                     entry.bytes(),
-                    recall.getOrDefault(entry.collectionId(), List.of())));
+                    recall.getOrDefault(entry.collectionId(), List.of()),
+                    callerKeys.getOrDefault(entry.collectionId(), List.of())));
         }
         return new Listing(List.copyOf(list), reply.revision(), reply.minRevision());
     }

@@ -3,6 +3,7 @@ package io.grape.client.internal.routing;
 import io.grape.model.update.Update;
 import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The contents of a write of any size, which a {@link WriteCall} sends. */
 @FunctionalInterface
@@ -27,5 +28,10 @@ public interface Write {
     /** Returns the operations to report in an {@link io.grape.client.collection.UpdateException}. */
     default List<Update> operations() {
         return List.of();
+    }
+
+    /** Returns the write that creates the shard keys under which this one inserts points, or null if there are none. */
+    default @Nullable Write keyCreation() {
+        return null;
     }
 }

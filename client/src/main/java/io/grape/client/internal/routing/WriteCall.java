@@ -151,6 +151,7 @@ public final class WriteCall {
         private long deadlineNs;
         private boolean isOutcomeUnknown;
         private long sentNameHash;
+        private boolean hasCreatedKeys;
 
         Lane(int group, long deadlineNs) {
             this.group = group;
@@ -222,12 +223,40 @@ public final class WriteCall {
             } else if (router.mayReroute(code, true, deadlineNs)) {
                 // The session has requested a newer shard table and allowed some time for it to arrive.
                 splitAgain();
+            } else if (code == ErrorCode.UNKNOWN_SHARD_KEY && !hasCreatedKeys) {
+                createKeys(error);
             } else {
                 boolean isVectorError = code == ErrorCode.UNKNOWN_VECTOR || code == ErrorCode.DIMENSION_MISMATCH;
                 if (isVectorError && parts.element().request().operation() == Operation.UPSERT) {
                     hasStaleVector = true;
                 }
                 fail(error);
+            }
+        }
+
+        /** Repeats the rejected part once its keys exist. A separate write keeps them out of the counts, and has its own permission. */
+        @SuppressWarnings("FutureReturnValueIgnored") // The dependent stage only continues this lane.
+        private void createKeys(GrapeException unknownKey) {
+            Write creation = parts.element().contents().keyCreation();
+            // The rejection is recorded, so no earlier attempt was applied.
+            isOutcomeUnknown = false;
+            if (creation == null) {
+                fail(unknownKey);
+                return;
+            }
+            try {
+                new WriteCall(router, sentNameHash, isAbandoned).start(creation).whenComplete((created, failure) -> {
+                    hasCreatedKeys = failure == null;
+                    if (!(failure instanceof GrapeException error)) {
+                        sendNext();
+                    } else if (error.code() == ErrorCode.FORBIDDEN) {
+                        fail(unknownKey);
+                    } else {
+                        onError(error);
+                    }
+                });
+            } catch (GrapeException invalid) {
+                fail(invalid);
             }
         }
 
@@ -271,6 +300,7 @@ public final class WriteCall {
 
         private void completePart(UpdateException.Status status, @Nullable GrapeException error) {
             Write.Part part = parts.remove();
+            hasCreatedKeys = false;
             outcomes.add(new UpdateException.Part(
                     group, part.shards(), part.contents().operations(), status, error));
             // The pool would otherwise retain every buffer of a large write.

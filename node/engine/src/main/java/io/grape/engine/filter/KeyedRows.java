@@ -12,6 +12,7 @@ import io.grape.vectors.model.Column;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.search.StoreView;
+import java.util.List;
 
 /**
  * Reads what identifies the rows of a collection with shard keys. Stored ids are hashes, so every lookup compares the key
@@ -54,11 +55,10 @@ public final class KeyedRows {
         return row != StoreView.NO_ROW && key(view, row, scratch).equals(ids.key());
     }
 
-    /** Throws {@link #unknownKey} unless the key {@link #exists}. */
-    public static void requireKey(StoreView view, StoredIds ids, Row scratch) {
-        if (!exists(view, ids, scratch)) {
-            throw unknownKey(ids.key());
-        }
+    /** Returns those of the keys that {@linkplain #exists exist}. A read finds nothing under the others. */
+    public static List<StoredIds> existing(StoreView view, List<StoredIds> keys) {
+        Row scratch = new Row();
+        return keys.stream().filter(key -> exists(view, key, scratch)).toList();
     }
 
     /** Returns the live row of a point of an existing key, or {@link StoreView#NO_ROW}. */
@@ -100,7 +100,7 @@ public final class KeyedRows {
         }
     }
 
-    /** Returns the error for a request under a key that does not exist. */
+    /** Returns the error for a write that needs a key that does not exist. */
     public static GrapeException unknownKey(ShardKey key) {
         return new GrapeException(
                 ErrorCode.UNKNOWN_SHARD_KEY,

@@ -4,6 +4,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.engine.filter.KeyedRows;
+import io.grape.engine.index.HiddenShards;
 import io.grape.engine.index.PreparedQuery;
 import io.grape.engine.index.RowSelection;
 import io.grape.engine.index.TextSearch;
@@ -26,6 +27,7 @@ import io.grape.vectors.search.StoreView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -65,15 +67,17 @@ public final class StageExecutor {
      * Executes one stage.
      *
      * @param ownedKeys those of the stage's shard keys whose shards the group serves
-     * @throws GrapeException if the stage does not fit the schema, exceeds a limit or reads a key that does not exist
+     * @throws GrapeException if the stage does not fit the schema or exceeds a limit
      */
     public StageResult execute(Stage stage, List<StoredIds> ownedKeys) {
-        StageContext context = contextOf(stage, ownedKeys);
+        List<StoredIds> existing = existing(stage, ownedKeys);
+        List<ShardKey> named = stage.namedKeys();
+        StageContext context = named == null ? allKeys : allKeys.withinKeys(existing, ownedKeys.size() == named.size());
         return switch (stage) {
             case Stage.Points points
-            when IdLookup.accepts(points, context.schema()) -> lookup(context, points, ownedKeys);
+            when IdLookup.accepts(points, context.schema()) -> lookup(context, points, existing);
             case Stage.Points points -> points(context, points);
-            case Stage.Keys keys -> keys.shardKey() == null ? listKeys(keys.fromPrefix()) : findKeys(ownedKeys);
+            case Stage.Keys keys -> named == null ? listKeys(keys.fromPrefix()) : keysOf(existing.stream());
             case Stage.Count count ->
                 new StageResult.Count(
                         count.filter().isAll()
@@ -88,36 +92,32 @@ public final class StageExecutor {
         };
     }
 
-    private StageContext contextOf(Stage stage, List<StoredIds> ownedKeys) {
-        List<ShardKey> named = stage.namedKeys();
-        if (named == null) {
-            return allKeys;
+    private List<StoredIds> existing(Stage stage, List<StoredIds> ownedKeys) {
+        if (stage.shardKey() == null) {
+            return List.of();
         }
         if (!allKeys.hasShardKeys()) {
             throw Stage.needsCustomSharding();
         }
-        for (StoredIds key : ownedKeys) {
-            if (!(stage instanceof Stage.Keys) && !exists(key)) {
-                throw KeyedRows.unknownKey(key.key());
-            }
-        }
-        return allKeys.withinKeys(ownedKeys, ownedKeys.size() == named.size());
+        allKeys.meter().charge((long) StageContext.ROW_COST * ownedKeys.size());
+        return KeyedRows.existing(allKeys.view(), ownedKeys);
     }
 
-    private boolean exists(StoredIds key) {
-        allKeys.meter().charge(StageContext.ROW_COST);
-        return KeyedRows.exists(allKeys.view(), key, scratch);
-    }
-
-    private StageResult findKeys(List<StoredIds> keys) {
-        return new StageResult.Keys(
-                keys.stream().filter(this::exists).map(StoredIds::key).toList(), null);
+    private static StageResult keysOf(Stream<StoredIds> keys) {
+        return new StageResult.Keys(keys.map(StoredIds::key).toList(), null);
     }
 
     private StageResult listKeys(long fromPrefix) {
         List<ShardKey> keys = new ArrayList<>();
         if (!allKeys.hasShardKeys()) {
             return new StageResult.Keys(keys, null);
+        }
+        HiddenShards hidden = allKeys.searcher().visible().hidden();
+        List<StoredIds> scope = allKeys.searcher().visible().keys();
+        if (scope != null) {
+            return keysOf(scope.stream()
+                    .filter(key -> !hidden.contains(
+                            key.keyRecord().high(), key.keyRecord().low())));
         }
         StoreView view = allKeys.view();
         RowPosition first = new RowPosition().set(RowPosition.KEY_RECORDS, 0, 0, fromPrefix);
@@ -126,7 +126,7 @@ public final class StageExecutor {
             if (keys.size() == PAGE_KEYS) {
                 return new StageResult.Keys(keys, view.idHigh(row));
             }
-            if (!allKeys.searcher().visible().hidden().contains(view.idHigh(row), view.idLow(row))) {
+            if (!hidden.contains(view.idHigh(row), view.idLow(row))) {
                 keys.add(KeyedRows.key(view, row, scratch));
                 addBytes(keys.getLast().toBytes().length);
             }

@@ -1,6 +1,7 @@
 package io.grape.engine.update;
 
 import io.grape.codecs.ErrorDetails;
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.engine.filter.CompiledFilter;
@@ -365,7 +366,7 @@ public final class CompiledBatch {
         listedSteps.computeIfAbsent(id, _ -> new ArrayList<>(1)).add(new Step(order, action));
     }
 
-    private static Outcome applyToKeyRecord(PointDraft draft, ShardKey key, Update operation) {
+    private Outcome applyToKeyRecord(PointDraft draft, ShardKey key, Update operation) {
         if (draft.isRecordOf(key)) {
             if (operation == Update.KeyChange.CREATE) {
                 throw new GrapeException(
@@ -377,6 +378,11 @@ public final class CompiledBatch {
             }
             draft.delete();
             return Outcome.CHANGED;
+        }
+        boolean needsKey = operation instanceof Update.KeyChange || Updates.mayInsert(operation);
+        // The record of another key has the same hash, so the operation would reach that key's points.
+        if (!needsKey && !draft.exists() && featureVersion >= FeatureVersion.V6) {
+            return Outcome.SKIPPED;
         }
         if (operation != Update.KeyChange.CREATE && operation != Update.KeyChange.CREATE_IF_ABSENT) {
             throw KeyedRows.unknownKey(key);

@@ -1,6 +1,7 @@
 package io.grape.gateway.core;
 
 import io.grape.codecs.Role;
+import io.grape.common.security.Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,5 +50,10 @@ public enum Access {
     /** Returns whether a key that is limited to some collections is admitted. */
     public boolean allowsScopedKeys() {
         return allowsScopedKeys;
+    }
+
+    /** Snapshots and schemas belong to all shard keys of a collection. */
+    boolean allowsScopeOf(Principal caller) {
+        return allowsScopedKeys ? role != Role.ADMIN || !caller.isLimitedToShardKeys() : !caller.isScoped();
     }
 }

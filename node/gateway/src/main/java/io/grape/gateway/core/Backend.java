@@ -113,7 +113,7 @@ public final class Backend implements AutoCloseable {
                     request,
                     "the API key has the role " + caller.role() + ", but the operation requires " + required);
         }
-        if (caller.isScoped() && !access.allowsScopedKeys()) {
+        if (!access.allowsScopeOf(caller)) {
             throw forbid(caller, request, caller.describeDenial(request));
         }
     }

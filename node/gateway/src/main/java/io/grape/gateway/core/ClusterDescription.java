@@ -4,8 +4,6 @@ import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.admin.NodeStatus;
 import io.grape.client.collection.CollectionInfo;
-import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.common.NonBlocking;
 import io.grape.model.PointId;
 import io.grape.model.json.ShardKeyCodec;
@@ -145,7 +143,10 @@ public final class ClusterDescription {
                 for (ShardKey key : keys) {
                     PointId stored = new StoredIds(key).keyRecord();
                     int groupId = table.groupOf(table.shardOf(info.id(), stored.high(), stored.low()));
-                    parts.add(new Part(groupId, key, () -> count(collection, key)));
+                    parts.add(new Part(
+                            groupId,
+                            key,
+                            () -> collection.withShardKey(key).count().points()));
                 }
                 return parts;
             }
@@ -173,17 +174,6 @@ public final class ClusterDescription {
     private int sender(int groupId, List<Integer> members) {
         int leader = view.leaderOf(groupId);
         return leader == ShardGroup.NO_LEADER ? members.getFirst() : leader;
-    }
-
-    private static long count(CollectionClient collection, ShardKey key) {
-        try {
-            return collection.withShardKey(key).count().points();
-        } catch (GrapeException ex) {
-            if (ex.code() != ErrorCode.UNKNOWN_SHARD_KEY) {
-                throw ex;
-            }
-            return 0;
-        }
     }
 
     private static List<Integer> members(ShardTable table, int groupId) {

@@ -10,6 +10,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.common.security.Principal;
 import io.grape.model.json.Trees;
+import io.grape.model.key.ShardKey;
 import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.ScrollRequest;
@@ -57,9 +58,11 @@ public final class Operations {
      */
     public CollectionClient collection(String name, @Nullable Duration timeout) {
         Names.checkCollection(name);
-        return timeout == null
-                ? client.collection(name)
-                : client.collection(name).withTimeout(timeout);
+        CollectionClient all = client.collection(name);
+        // The nodes would confine a read without a key as well, but it would visit every group.
+        ShardKey implied = all.info().impliedShardKey();
+        CollectionClient collection = implied == null ? all : all.withShardKey(implied);
+        return timeout == null ? collection : collection.withTimeout(timeout);
     }
 
     /** Returns this node's snapshots of a collection. The request must have been authorized. */

@@ -83,6 +83,21 @@ public final class GrpcAttacks {
         }
     }
 
+    /** Returns the replies to every request that a method accepts, for each of the further fields. */
+    public static List<String> replies(
+            TestCluster cluster, String credential, String method, String collection, List<String> extras) {
+        Rpc rpc = TextClient.rpc(method);
+        boolean hasCollection = rpc.method().getInputType().findFieldByName("collection_name") != null;
+        String name = hasCollection ? "collection_name: '" + collection + "' " : "";
+        try (TextClient client = new TextClient(cluster.gateway(0))) {
+            client.header("authorization", "Bearer " + credential);
+            return send(
+                    client,
+                    rpc,
+                    extras.stream().flatMap(extra -> FIELDS.stream().map(fields -> name + fields + " " + extra)));
+        }
+    }
+
     /** Returns the name of the status with which a call with a bearer token ends. */
     public static String status(TestCluster cluster, String token, String method, String request) {
         try (TextClient client = new TextClient(cluster.gateway(0))) {

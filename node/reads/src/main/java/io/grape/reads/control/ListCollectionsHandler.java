@@ -10,6 +10,7 @@ import io.grape.common.security.Principal;
 import io.grape.engine.filter.Expiry;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.json.RecallCodec;
+import io.grape.model.key.ShardKey;
 import io.grape.model.schema.MeasuredRecall;
 import io.grape.model.stage.CollectionCounts;
 import io.grape.reads.points.ReadHandler;
@@ -56,9 +57,12 @@ public record ListCollectionsHandler(EpochClock expiryClock, ResponseSender repl
         long timeMs = listsDropped ? Expiry.NO_TIME : expiryClock.time();
         Map<Integer, List<String>> automatic = new TreeMap<>();
         Map<Integer, List<MeasuredRecall>> recall = new TreeMap<>();
+        Map<Integer, List<ShardKey>> callerKeys = new TreeMap<>();
         for (CollectionDescriptor collection : all) {
+            List<ShardKey> keys = Listings.callerKeys(collection, caller);
+            callerKeys.put(collection.id(), keys);
             byte[] definition = collection.encodedDefinition();
-            CollectionCounts counts = Listings.counts(group, collection.id(), timeMs, meter);
+            CollectionCounts counts = Listings.counts(group, collection.id(), keys, timeMs, meter);
             entries.next()
                     .collectionId(collection.id())
                     .points(counts.points())
@@ -71,7 +75,8 @@ public record ListCollectionsHandler(EpochClock expiryClock, ResponseSender repl
         }
         collections
                 .automaticIndexes(CatalogCodec.encodeAutomaticIndexes(automatic))
-                .recall(RecallCodec.encodeById(recall));
+                .recall(RecallCodec.encodeById(recall))
+                .callerKeys(CatalogCodec.encodeCallerKeys(callerKeys));
         replies.send(request.sessionId(), reply, collections.limit());
         return ErrorCode.OK;
     }

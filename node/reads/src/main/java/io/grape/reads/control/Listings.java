@@ -1,7 +1,11 @@
 package io.grape.reads.control;
 
 import io.grape.common.security.Principal;
+import io.grape.common.security.ShardKeyScope;
 import io.grape.engine.filter.Expiry;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.ShardKeyScopes;
+import io.grape.model.key.StoredIds;
 import io.grape.model.stage.CollectionCounts;
 import io.grape.model.stage.LocalLink;
 import io.grape.store.apply.VisiblePoints;
@@ -39,10 +43,12 @@ public final class Listings {
         List<LocalLink.Listed> listed = new ArrayList<>();
         for (CollectionDescriptor collection : accessible(live(catalog, name), caller)) {
             meter.charge(COLLECTION_COST * dataGroups.size());
+            List<ShardKey> callerKeys = callerKeys(collection, caller);
             listed.add(new LocalLink.Listed(
                     collection.definition(),
+                    callerKeys,
                     dataGroups.stream()
-                            .map(group -> counts(group, collection.id(), timeMs, meter))
+                            .map(group -> counts(group, collection.id(), callerKeys, timeMs, meter))
                             .reduce(CollectionCounts.NONE, CollectionCounts::plus)));
         }
         // A change may have arrived while the points were counted.
@@ -73,10 +79,23 @@ public final class Listings {
                 .toList();
     }
 
-    static CollectionCounts counts(HostedGroup group, int collectionId, long timeMs, WorkMeter meter) {
+    /** Returns the shard keys to which a caller is limited in a collection that it may access, or none if it has all. */
+    static List<ShardKey> callerKeys(CollectionDescriptor collection, Principal caller) {
+        ShardKeyScope scope = collection.shardKeysOf(caller);
+        return scope == null ? List.of() : ShardKeyScopes.keysOf(scope);
+    }
+
+    /** Only the points are counted by shard key, so a caller that is limited to some learns nothing else. */
+    static CollectionCounts counts(
+            HostedGroup group, int collectionId, List<ShardKey> callerKeys, long timeMs, WorkMeter meter) {
         Collection local = group.state().stores().collections().byIdIncludingDropped(collectionId);
         if (local == null) {
             return CollectionCounts.NONE;
+        }
+        if (!callerKeys.isEmpty()) {
+            List<StoredIds> keys = callerKeys.stream().map(StoredIds::new).toList();
+            long points = VisiblePoints.count(group.data(), collectionId, keys, timeMs, meter);
+            return new CollectionCounts(points, 0, 0, 0, List.of(), List.of());
         }
         // While a shard changes its owner, no group may count its points.
         boolean isEmpty = VisiblePoints.count(group.data(), collectionId, Expiry.NO_TIME, meter) == 0

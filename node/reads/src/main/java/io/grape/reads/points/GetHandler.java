@@ -135,9 +135,7 @@ public final class GetHandler implements ReadHandler {
             RequestView request, @Nullable DenseVector vector, OwnedShards shards, ReadMeter meter) {
         StoreView view = read.view();
         StoredIds key = points.key();
-        if (key != null) {
-            KeyedRows.requireKey(view, key, row);
-        }
+        boolean isKeyAbsent = key != null && !KeyedRows.exists(view, key, row);
         int maxBytes = Math.min(context.maxReplyLength(), get.maxBytes() > 0 ? get.maxBytes() : Integer.MAX_VALUE);
         GetReplyEncoder.PointsEncoder entries = getReply.wrapAndApplyHeader(reply, 0, replyHeader)
                 .sessionId(request.sessionId())
@@ -157,7 +155,7 @@ public final class GetHandler implements ReadHandler {
             int number = batch[i % batch.length];
             entries.next().id().high(request.idHigh(i)).low(request.idLow(i));
             entries.version(ABSENT).payloadLength(0).hasVector(BooleanType.FALSE);
-            if (number != StoreView.NO_ROW && !expiry.includes(view, number, meter)) {
+            if (!isKeyAbsent && number != StoreView.NO_ROW && !expiry.includes(view, number, meter)) {
                 readValues(view, number, vector, entries.version(view.version(number)), meter);
             }
             if (vectorsLength + payloadsLength > maxBytes) {

@@ -5,6 +5,7 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.common.LoadShedder;
 import io.grape.common.NonBlocking;
+import io.grape.common.security.Principal;
 import io.grape.engine.trace.RequestTrace;
 import io.grape.engine.trace.RequestTracer;
 import io.grape.model.stage.GroupResult;
@@ -97,7 +98,7 @@ public final class LocalWorkers implements AutoCloseable {
      * @return the results, or null if the read was declined, stopped or rejected
      */
     public @Nullable GroupResult execute(
-            RequestView request, List<Stage> stages, BooleanSupplier isAuthorized, long arrivalNs) {
+            RequestView request, Principal caller, List<Stage> stages, BooleanSupplier isAuthorized, long arrivalNs) {
         // All waiting reads take turns here, and long ones would hold their memory together.
         int maxBytes = Math.min(ReadMeter.LONG_REQUEST_BYTES, context.limits().maxMessageLength());
         if (!StageSize.fits(stages, maxBytes) || !hasCapacity() || !places.tryAcquire()) {
@@ -111,7 +112,7 @@ public final class LocalWorkers implements AutoCloseable {
                 return null;
             }
             lane = takeLane(isAuthorized, deadlineNs);
-            return lane.run(request, stages, arrivalNs);
+            return lane.run(request, caller, stages, arrivalNs);
         } finally {
             counters.add(QueryCounter.PENDING_LOCALLY, -1);
             release(lane);
@@ -237,9 +238,9 @@ public final class LocalWorkers implements AutoCloseable {
         private boolean hasTurn;
 
         @Nullable
-        GroupResult run(RequestView request, List<Stage> stages, long arrivalNs) {
+        GroupResult run(RequestView request, Principal caller, List<Stage> stages, long arrivalNs) {
             AtomicReference<@Nullable GroupResult> result = new AtomicReference<>();
-            ReadHandler handler = (_, group, _) -> reader.read(request, stages, group, this, result::set);
+            ReadHandler handler = (_, group, _) -> reader.read(request, caller, stages, group, this, result::set);
             trace.begin(request, request.groupId(), System.nanoTime() - arrivalNs);
             trace.resume();
             ErrorCode outcome;

@@ -5,6 +5,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.QueryDecoder;
 import io.grape.codecs.sbe.QueryReplyEncoder;
+import io.grape.common.security.Principal;
 import io.grape.engine.stage.StageExecutor;
 import io.grape.model.stage.GroupResult;
 import io.grape.model.stage.StageCodec;
@@ -40,7 +41,9 @@ public final class QueryHandler implements ReadHandler {
     public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         byte[] body = new byte[request.decode(query).bodyLength()];
         query.getBody(body, 0, body.length);
-        return reader.read(request, StageCodec.decode(body), group, meter, result -> send(request, group, result));
+        Principal caller = replies.principal(request.sessionId());
+        return reader.read(
+                request, caller, StageCodec.decode(body), group, meter, result -> send(request, group, result));
     }
 
     private void send(RequestView request, HostedGroup group, GroupResult result) {

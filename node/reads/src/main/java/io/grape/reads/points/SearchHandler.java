@@ -155,11 +155,10 @@ public final class SearchHandler implements ReadHandler {
             return code;
         }
         if (isOwned) {
-            KeyedRows.requireKey(read.view(), key, keyRecord);
             shards.counters().recordKeyedSearch(shard);
         }
         reply.begin(search, column, isOwned ? ShardCoverage.NONE.with(shard) : ShardCoverage.NONE);
-        List<StoredIds> ownedKeys = isOwned ? List.of(key) : List.of();
+        List<StoredIds> ownedKeys = isOwned && KeyedRows.exists(read.view(), key, keyRecord) ? List.of(key) : List.of();
         return searchMatches(request, column, ownedKeys, Objects.requireNonNullElse(filter, Filter.all()), meter);
     }
 

@@ -2,23 +2,28 @@ package io.grape.reads.points;
 
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.common.security.Principal;
 import io.grape.engine.filter.Expiry;
+import io.grape.engine.filter.KeyedRows;
 import io.grape.engine.index.PayloadSearcher;
 import io.grape.engine.stage.IdLookup;
 import io.grape.engine.stage.StageContext;
 import io.grape.engine.stage.StageExecutor;
 import io.grape.engine.trace.PlanText;
+import io.grape.model.key.StoredIds;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.stage.GroupResult;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageResult;
 import io.grape.shards.ShardCoverage;
+import io.grape.store.catalog.ShardKeyAccess;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.ownership.ReadableShards;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the stages of a read on one snapshot, for a session or a local caller alike. Belongs to one thread at a time. */
 final class StageReader {
@@ -38,18 +43,24 @@ final class StageReader {
      * @param reply receives the results, while their memory is still reserved
      */
     ErrorCode read(
-            RequestView request, List<Stage> stages, HostedGroup group, ReadMeter meter, Consumer<GroupResult> reply) {
+            RequestView request,
+            Principal caller,
+            List<Stage> stages,
+            HostedGroup group,
+            ReadMeter meter,
+            Consumer<GroupResult> reply) {
         try {
             ErrorCode code = read.find(request, group);
             if (code != ErrorCode.OK) {
                 return code;
             }
+            List<StoredIds> scope = ShardKeyAccess.authorizeStages(caller, read.collection(), stages);
             StrictReads.admitStages(request, read.collection(), meter, stages);
             meter.chargeForLength(request);
             StageShards shards = new StageShards(stages, group.data().shards(), request.collectionId());
             code = read.begin();
             if (code == ErrorCode.OK) {
-                reply.accept(run(stages, shards, meter));
+                reply.accept(run(stages, shards, scope, meter));
             }
             return code;
         } finally {
@@ -58,7 +69,7 @@ final class StageReader {
         }
     }
 
-    private GroupResult run(List<Stage> stages, StageShards shards, ReadMeter meter) {
+    private GroupResult run(List<Stage> stages, StageShards shards, @Nullable List<StoredIds> scope, ReadMeter meter) {
         boolean areLookups = true;
         boolean areTotals = true;
         for (Stage stage : stages) {
@@ -72,7 +83,11 @@ final class StageReader {
         boolean areShort = !stages.isEmpty() && stages.getFirst() instanceof Stage.IndexedPoints;
         List<StageResult> results = new ArrayList<>(stages.size());
         meter.trace().setPlan(() -> PlanText.ofRead(stages, results));
-        new ParallelStages(stages.size(), runners(stages, shards, areLookups), reservation, context.maxReplyLength())
+        new ParallelStages(
+                        stages.size(),
+                        runners(stages, shards, scope, areLookups),
+                        reservation,
+                        context.maxReplyLength())
                 .run(read, meter, areShort ? null : context.helpers(), results);
         shards.recordLoad();
         ShardCoverage coverage = shards.coverage(read.ownership().coverage());
@@ -86,7 +101,8 @@ final class StageReader {
     }
 
     /** Captures what the runners need, because a helper may open one after this reader has begun another read. */
-    private ParallelStages.Runners runners(List<Stage> stages, StageShards shards, boolean areLookups) {
+    private ParallelStages.Runners runners(
+            List<Stage> stages, StageShards shards, @Nullable List<StoredIds> scope, boolean areLookups) {
         boolean ownsAllShards = read.ownership().coverage().count()
                 == context.groups().router().table().shardCount();
         CollectionSchema schema = read.collection().schema();
@@ -95,7 +111,9 @@ final class StageReader {
         var searchers = read.searchers();
         return (view, meter, onGrowth) -> {
             // Finding all expired rows can mean reading every payload, which lookups do not need.
-            PayloadSearcher searcher = searchers.apply(view, meter).at(areLookups ? Expiry.NO_TIME : timeMs);
+            List<StoredIds> existing = scope == null ? null : KeyedRows.existing(view, scope);
+            PayloadSearcher allKeys = searchers.apply(view, meter).at(areLookups ? Expiry.NO_TIME : timeMs);
+            PayloadSearcher searcher = existing == null ? allKeys : allKeys.withinKeys(existing);
             StageExecutor executor = new StageExecutor(
                     new StageContext(view, schema, searcher, Expiry.at(schema, timeMs), meter, ownsAllShards, share),
                     context.limits().effectiveMaxK(),

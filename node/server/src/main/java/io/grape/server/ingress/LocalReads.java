@@ -67,7 +67,8 @@ public record LocalReads(
                 || !awaitLevel(request, group)) {
             return null;
         }
-        GroupResult result = workers.execute(request, stages, () -> authenticator.isValid(principal), arrivalNs);
+        GroupResult result =
+                workers.execute(request, principal, stages, () -> authenticator.isValid(principal), arrivalNs);
         if (result != null) {
             metrics.onLocalRead(request, !caller.isGateway(), System.nanoTime() - arrivalNs);
         }

@@ -29,7 +29,6 @@ import io.grape.server.metrics.IngressCounter;
 import io.grape.server.metrics.RequestMetrics;
 import io.grape.server.security.AccessRules;
 import io.grape.server.security.AdminAction;
-import io.grape.server.security.CollectionAuthorizer;
 import io.grape.server.session.ErrorMessages;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
@@ -263,7 +262,6 @@ final class RequestDispatcher {
     /** Runs on the admission thread, which is the first to decode the operations and can therefore audit them. */
     private @Nullable CandidateScan checkUpdate(RequestView update, HostedGroup group) {
         return writes.checkOperations(update, group, operations -> {
-            CollectionAuthorizer.authorizeUpdates(replies.principal(update.sessionId()), operations);
             AdminAction deletion =
                     AdminAction.ofDeletes(update, operations, group.state().catalog());
             if (deletion != null) {

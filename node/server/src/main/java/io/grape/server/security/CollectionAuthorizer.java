@@ -15,6 +15,7 @@ import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UndropCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.common.security.Principal;
+import io.grape.common.security.ShardKeyScope;
 import io.grape.common.security.Token;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
@@ -22,15 +23,12 @@ import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.SchemaChange;
-import io.grape.model.update.Update;
-import io.grape.model.update.Updates;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardHash;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -92,9 +90,48 @@ public final class CollectionAuthorizer {
         if (!isPermitted) {
             return deny(principal, request);
         }
+        if (principal.isLimitedToShardKeys() && !staysWithinShardKeys(request.operation())) {
+            return denyWholeCollection(principal, request);
+        }
         return request.has(RequestField.COLLECTION_ID)
                 ? authorizeId(principal, request, group.state().catalog())
                 : ErrorCode.OK;
+    }
+
+    /** Logs, rows and history hold the points of all keys. {@code ShardKeyAccess} checks what is permitted here but not decoded. */
+    @HotPath
+    private static boolean staysWithinShardKeys(Operation operation) {
+        return switch (operation) {
+            case UPSERT, DELETE, UPDATE, GET, SEARCH, QUERY, EMBED, RECORD_MODEL -> true;
+            case LIST_COLLECTIONS, ROUTE_QUERY, STATUS -> true;
+            default -> false;
+        };
+    }
+
+    private static ErrorCode denyWholeCollection(Principal principal, RequestView request) {
+        return request.reject(
+                ErrorCode.FORBIDDEN,
+                principal.describeDenial(
+                        "the operation " + request.operation() + ", which concerns all shard keys of a collection"));
+    }
+
+    /** A plain request without a key is left to its handler, which asks for one. */
+    @HotPath
+    private static ErrorCode authorizeShardKey(Principal principal, RequestView request, ShardKeyScope scope) {
+        boolean isPermitted = switch (request.operation()) {
+            case UPSERT, DELETE, GET, SEARCH ->
+                !request.hasShardKey() || scope.encoded().contains(request.shardKeyView());
+            default -> request.operation() != Operation.RECORD_MODEL;
+        };
+        return isPermitted ? ErrorCode.OK : denyShardKey(principal, request);
+    }
+
+    private static ErrorCode denyShardKey(Principal principal, RequestView request) {
+        String message = request.operation() == Operation.RECORD_MODEL
+                ? principal.describeDenial("choosing the model of a vector for all shard keys")
+                        + ", or let an administrator set the vector's embedding_model"
+                : principal.describeDenial("this shard key");
+        return request.reject(ErrorCode.FORBIDDEN, message);
     }
 
     @HotPath
@@ -112,6 +149,10 @@ public final class CollectionAuthorizer {
         Token token = principal.token();
         if (token != null && !isGranted(token.grantOn(collection.name(), collection.liveAliases()), request)) {
             return denyGrant(principal, request, collection);
+        }
+        ShardKeyScope shardKeys = collection.shardKeysOf(principal);
+        if (shardKeys != null) {
+            return authorizeShardKey(principal, request, shardKeys);
         }
         return request.operation() == Operation.UNDROP_COLLECTION
                 ? authorizeAliases(principal, request, collection)
@@ -156,15 +197,6 @@ public final class CollectionAuthorizer {
                         ErrorCode.FORBIDDEN,
                         principal.describeDenial(request.operation() + " of '" + collection.name() + "'"))
                 : deny(principal, request);
-    }
-
-    /** Throws {@code FORBIDDEN} if a scoped token changes shard keys, which in Qdrant needs global access. */
-    public static void authorizeUpdates(Principal principal, List<Update> operations) {
-        if (principal.token() != null
-                && principal.isScoped()
-                && operations.stream().anyMatch(update -> Updates.unwrapped(update) instanceof Update.KeyChange)) {
-            throw new GrapeException(ErrorCode.FORBIDDEN, principal.describeDenial("creating or deleting shard keys"));
-        }
     }
 
     /**

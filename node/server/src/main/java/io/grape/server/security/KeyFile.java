@@ -5,9 +5,17 @@ import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.common.PrivateFiles;
 import io.grape.common.security.Principal;
+import io.grape.common.security.ShardKeyScope;
+import io.grape.model.Payloads;
+import io.grape.model.json.Input;
+import io.grape.model.json.ShardKeyCodec;
+import io.grape.model.json.Trees;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.ShardKeyScopes;
 import io.grape.platform.file.DurableFile;
 import io.grape.platform.file.IoErrors;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -25,11 +33,12 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 
 /**
- * Reads and writes the API key file, a YAML list of {name, role, collections, salt, hash} entries with owner-only permissions. Anyone
+ * Reads and writes the API key file, a YAML list of {name, role, collections, shard-keys, salt, hash} entries with owner-only permissions. Anyone
  * who can write the file can grant access. So can anyone who reads it, if it has a {@code jwt-secret}.
  */
 public final class KeyFile {
-    private static final List<String> FIELDS = List.of("name", "role", "collections", "salt", "hash");
+    private static final String SHARD_KEYS = "shard-keys";
+    private static final List<String> FIELDS = List.of("name", "role", "collections", SHARD_KEYS, "salt", "hash");
 
     private static final String SECRET = "jwt-secret";
 
@@ -116,12 +125,22 @@ public final class KeyFile {
                     name,
                     parsedRole,
                     collections.stream().map(String.class::cast).toList(),
+                    map.containsKey(SHARD_KEYS) ? parseShardKeys(map.get(SHARD_KEYS)) : null,
                     hex.parseHex(salt),
                     hex.parseHex(hash));
         } catch (IllegalArgumentException | GrapeException ex) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION, file + ": key '" + name + "': " + ex.getMessage(), ex);
         }
+    }
+
+    private static ShardKeyScope parseShardKeys(@Nullable Object list) {
+        Input keys = Input.of(Trees.object(SHARD_KEYS, Payloads.value(list))).get(SHARD_KEYS);
+        return ShardKeyScopes.of(keys.list(ShardKeyCodec::key));
+    }
+
+    private static Object yamlOf(ShardKey key) {
+        return key instanceof ShardKey.Text(String text) ? text : new BigInteger(key.toString());
     }
 
     private static GrapeException invalid(Path file, String reason) {
@@ -135,8 +154,16 @@ public final class KeyFile {
             Map<String, Object> item = new LinkedHashMap<>();
             item.put("name", key.name());
             item.put("role", key.role().name().toLowerCase(Locale.ROOT));
-            if (key.principal().isScoped()) {
+            if (!key.collections().equals(Principal.UNSCOPED)) {
                 item.put("collections", new ArrayList<>(key.collections()));
+            }
+            ShardKeyScope shardKeys = key.shardKeys();
+            if (shardKeys != null) {
+                item.put(
+                        SHARD_KEYS,
+                        ShardKeyScopes.keysOf(shardKeys).stream()
+                                .map(KeyFile::yamlOf)
+                                .toList());
             }
             item.put("salt", HexFormat.of().formatHex(key.salt()));
             item.put("hash", HexFormat.of().formatHex(key.hash()));

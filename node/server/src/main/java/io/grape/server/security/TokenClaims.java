@@ -4,9 +4,15 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.common.security.Principal;
+import io.grape.common.security.ShardKeyScope;
 import io.grape.common.security.Token;
 import io.grape.common.security.Token.Grant;
+import io.grape.model.ModelException;
+import io.grape.model.json.Input;
+import io.grape.model.json.ShardKeyCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.ShardKeyScopes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +29,7 @@ final class TokenClaims {
     /** Qdrant's restrictions, and those of RFC 8693 and RFC 7800. Other claims are the application's own. */
     private static final List<String> UNENFORCED = List.of("value_exists", "payload", "scope", "scp", "cnf");
 
-    private static final Set<String> ENTRY_MEMBERS = Set.of("collection", "access");
+    private static final Set<String> ENTRY_MEMBERS = Set.of("collection", "access", "shard_keys");
     private static final Map<String, Grant> GRANTS =
             Map.of("r", Grant.READ, "prw", Grant.POINTS, "rw", Grant.READ_WRITE);
 
@@ -40,6 +46,9 @@ final class TokenClaims {
                         "Grape does not enforce the claim '" + name + "'; limit the token with 'access' and 'exp'");
             }
         }
+        if (claims.has("shard_keys")) {
+            throw invalid("'shard_keys' has no effect as a claim; move it into the entries of 'access'");
+        }
         long expiresAtMs = timeMs(claims, "exp", LEEWAY_SECONDS, Long.MAX_VALUE);
         if (nowMs >= expiresAtMs) {
             throw new GrapeException(ErrorCode.FORBIDDEN, "ExpiredSignature: the token has expired; get a new one");
@@ -49,13 +58,33 @@ final class TokenClaims {
         }
         JsonNode access = claims.path("access");
         if (!access.isArray()) {
-            return new Principal(
-                    name(claims), globalRole(access), Principal.UNSCOPED, new Token(Map.of(), expiresAtMs, secretId));
+            var global = new Token(Map.of(), Map.of(), expiresAtMs, secretId);
+            return new Principal(name(claims), globalRole(access), Principal.UNSCOPED, null, global);
         }
         Map<String, Grant> grants = grants(access);
         Role role = grants.values().stream().allMatch(Grant.READ::equals) ? Role.READ : Role.WRITE;
-        return new Principal(
-                name(claims), role, List.copyOf(grants.keySet()), new Token(grants, expiresAtMs, secretId));
+        var token = new Token(grants, shardKeys(access), expiresAtMs, secretId);
+        return new Principal(name(claims), role, List.copyOf(grants.keySet()), null, token);
+    }
+
+    /**
+     * The limit is a member of an entry, because earlier releases reject an unknown one there and ignore an unknown claim. It
+     * must not be null, which most likely stands for a tenant that the application did not find.
+     */
+    private static Map<String, ShardKeyScope> shardKeys(JsonNode entries) {
+        Map<String, ShardKeyScope> scopes = new HashMap<>();
+        for (JsonNode entry : entries) {
+            if (entry.has("shard_keys")) {
+                try {
+                    List<ShardKey> keys = Input.of(entry).get("shard_keys").list(ShardKeyCodec::key);
+                    scopes.put(entry.path("collection").asString(), ShardKeyScopes.of(keys));
+                } catch (ModelException _) {
+                    throw invalid("'shard_keys' must be a list of 1 to " + ShardKeyScopes.MAX_KEYS
+                            + " shard keys, each a string or an integer that is not negative");
+                }
+            }
+        }
+        return scopes;
     }
 
     private static long timeMs(JsonNode claims, String name, long offsetSeconds, long ifAbsentMs) {

@@ -230,6 +230,8 @@ public final class ReplyPublisher implements ResponseSender {
         // A report of corruption can describe other collections and the host.
         boolean hidesText = (code == ErrorCode.QUARANTINED || code == ErrorCode.DATA_CORRUPT)
                 && principal(sessionId).isScoped();
+        // The damaged point may belong to another shard key.
+        ErrorDetails shown = hidesText && principal(sessionId).isLimitedToShardKeys() ? ErrorDetails.NONE : details;
         errorReply
                 .wrapAndApplyHeader(buffer, 0, header)
                 .sessionId(sessionId)
@@ -240,8 +242,8 @@ public final class ReplyPublisher implements ResponseSender {
                 .tableEpoch(code == ErrorCode.NOT_OWNER ? tableEpoch.getAsLong() : 0)
                 .point(point)
                 .currentVersion(currentVersion)
-                .text(hidesText ? scopedText(code, details) : text);
-        details.encode(errorReply);
+                .text(hidesText ? scopedText(code, shown) : text);
+        shown.encode(errorReply);
         offer(session, buffer, MessageHeaderEncoder.ENCODED_LENGTH + errorReply.encodedLength());
     }
 

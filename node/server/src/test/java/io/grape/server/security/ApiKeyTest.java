@@ -34,12 +34,12 @@ class ApiKeyTest {
     void digestCoversSecretsAndPermissionsButNotTheirOrder() {
         ApiKey key = ApiKey.generate("a", Role.READ, List.of("x", "y"), new SecureRandom())
                 .key();
-        assertThat(new ApiKey("a", Role.READ, List.of("y", "x"), key.salt(), key.hash()).digest())
+        assertThat(new ApiKey("a", Role.READ, List.of("y", "x"), null, key.salt(), key.hash()).digest())
                 .isEqualTo(key.digest());
         assertThat(List.of(
                         key,
-                        new ApiKey("a", Role.WRITE, key.collections(), key.salt(), key.hash()),
-                        new ApiKey("a", Role.READ, List.of("x"), key.salt(), key.hash()),
+                        new ApiKey("a", Role.WRITE, key.collections(), null, key.salt(), key.hash()),
+                        new ApiKey("a", Role.READ, List.of("x"), null, key.salt(), key.hash()),
                         ApiKey.generate("a", Role.READ, key.collections(), new SecureRandom())
                                 .key()))
                 .map(ApiKey::digest)
@@ -130,6 +130,7 @@ class ApiKeyTest {
                             "first",
                             Role.READ,
                             Principal.UNSCOPED,
+                            null,
                             first.key().salt(),
                             first.key().hash())),
                     null);

@@ -101,7 +101,7 @@ class SessionManagerTest {
         public Principal authenticate(byte[] credentials) {
             String name = new String(credentials, StandardCharsets.US_ASCII);
             if (name.startsWith("token")) {
-                return new Principal(name, Role.READ, Principal.UNSCOPED, new Token(Map.of(), 0, 0));
+                return new Principal(name, Role.READ, Principal.UNSCOPED, null, new Token(Map.of(), Map.of(), 0, 0));
             }
             Role role = roles.get(name);
             return role == null ? null : new Principal(name, role);

@@ -23,6 +23,7 @@ import io.grape.shards.ShardHash;
 import io.grape.store.apply.Ownership;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
+import io.grape.store.catalog.ShardKeyAccess;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.ownership.ListedPoints;
@@ -115,6 +116,7 @@ public final class WriteAdmission {
         BatchHeap heap =
                 UpdateChecks.heapShare(limits.heapBytes(), groups.dataGroups().size());
         List<Update> operations = UpdateChecks.decode(request, heap);
+        ShardKeyAccess.authorizeUpdates(callers.apply(request.sessionId()), collection, operations);
         features.require(RequiredVersion.ofAll(operations, RequiredVersion::of), request, group);
         heap.add(UpdateCost.check(operations));
         UpdateChecks.checkFilters(operations, collection.schema());

@@ -1,5 +1,6 @@
 package io.grape.store.apply;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.engine.filter.Expiry;
@@ -35,7 +36,8 @@ final class DeleteHandler implements WriteHandler<DataStateMachine> {
             return;
         }
         Expiry expiry = state.expiryFor(request, collection);
-        if (!PlainPreconditions.checkPoints(request, points, collection, expiry, outcome)) {
+        boolean needsKey = state.featureVersion() < FeatureVersion.V6;
+        if (!PlainPreconditions.checkPoints(request, points, collection, expiry, needsKey, outcome)) {
             return;
         }
         PointWriter writer = state.beginWrite(collection, index);

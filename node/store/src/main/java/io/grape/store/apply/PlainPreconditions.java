@@ -59,13 +59,21 @@ final class PlainPreconditions {
     /**
      * Returns whether the shard key exists and the points have their expected versions. These refer to the state before
      * the batch, even if it lists a point twice.
+     *
+     * @param needsKey whether to reject a key that does not exist, which otherwise has no points
      */
     @HotPath
     static boolean checkPoints(
-            RequestView request, ListedPoints points, Collection collection, Expiry expiry, WriteDeduplicator outcome) {
+            RequestView request,
+            ListedPoints points,
+            Collection collection,
+            Expiry expiry,
+            boolean needsKey,
+            WriteDeduplicator outcome) {
         StoredIds key = points.key();
-        GrapeException error =
-                key == null ? null : checkKey(key, points, collection.store().writerView());
+        GrapeException error = key == null
+                ? null
+                : checkKey(key, needsKey, points, collection.store().writerView());
         if (error != null) {
             outcome.finishRejected(error);
             return false;
@@ -98,11 +106,13 @@ final class PlainPreconditions {
     }
 
     /** The stored ids of keys and UUIDs are hashes, so a row that has one may belong to another key or point. */
-    private static @Nullable GrapeException checkKey(StoredIds key, ListedPoints points, StoreView view) {
+    private static @Nullable GrapeException checkKey(
+            StoredIds key, boolean needsKey, ListedPoints points, StoreView view) {
         Row scratch = new Row();
         int keyRecord = view.find(key.keyRecord().high(), key.keyRecord().low());
         if (keyRecord == StoreView.NO_ROW
-                || !KeyedRows.holds(view, keyRecord, Column.SHARD_KEY, key.key().toBytes(), scratch)) {
+                ? needsKey
+                : !KeyedRows.holds(view, keyRecord, Column.SHARD_KEY, key.key().toBytes(), scratch)) {
             return KeyedRows.unknownKey(key.key());
         }
         Map<PointId, KeyedId> listed = new HashMap<>();

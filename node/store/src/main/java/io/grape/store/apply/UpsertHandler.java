@@ -69,7 +69,7 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
         if (vector == null) {
             outcome.finishRejected(
                     Rejections.vectorMismatch(request, collection, upsert.vectorName(), upsert.dimension()));
-        } else if (PlainPreconditions.checkPoints(request, points, collection, expiry, outcome)) {
+        } else if (PlainPreconditions.checkPoints(request, points, collection, expiry, true, outcome)) {
             long sizeBefore = collection.store().size() - countExpired(collection, expiry);
             writePoints(state.beginWrite(collection, index), vector.column());
             int inserted = (int) (collection.store().size() - sizeBefore);

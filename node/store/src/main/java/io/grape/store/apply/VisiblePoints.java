@@ -1,9 +1,11 @@
 package io.grape.store.apply;
 
 import io.grape.engine.filter.Expiry;
+import io.grape.engine.filter.KeyedRows;
 import io.grape.engine.index.HiddenShards;
 import io.grape.engine.index.PayloadSearcher;
 import io.grape.engine.index.StoreIndex;
+import io.grape.model.key.StoredIds;
 import io.grape.model.schema.Sharding;
 import io.grape.store.catalog.Collection;
 import io.grape.store.ownership.OwnedShards;
@@ -12,6 +14,8 @@ import io.grape.store.state.StateMachine;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.search.StoreView;
 import io.grape.vectors.search.WorkMeter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the points that reads see in a replica, for status reports. Those must not fail, so a replica that is corrupt or
@@ -31,8 +35,14 @@ public final class VisiblePoints {
     }
 
     /** Counts the points of one collection that have not expired at a time, or returns 0 if it has been removed. */
-    @SuppressWarnings("ReferenceEquality") // every change creates a new instance
     public static long count(DataStateMachine data, int collectionId, long timeMs, WorkMeter meter) {
+        return count(data, collectionId, null, timeMs, meter);
+    }
+
+    /** Counts only the points of some shard keys, unless those are null. A corrupt or closed replica reports none of them. */
+    @SuppressWarnings("ReferenceEquality") // every change creates a new instance
+    public static long count(
+            DataStateMachine data, int collectionId, @Nullable List<StoredIds> keys, long timeMs, WorkMeter meter) {
         OwnedShards owned = data.shards();
         while (true) {
             ReadableShards readable = owned.readableShards();
@@ -40,7 +50,7 @@ public final class VisiblePoints {
             if (collection == null) {
                 return 0;
             }
-            long points = count(data, collection, readable, timeMs, meter);
+            long points = count(data, collection, readable, keys, timeMs, meter);
             if (readable == owned.readableShards()
                     && collection == data.catalog().byIdIncludingDropped(collectionId)) {
                 return points;
@@ -49,11 +59,16 @@ public final class VisiblePoints {
     }
 
     private static long count(
-            DataStateMachine data, Collection collection, ReadableShards readable, long timeMs, WorkMeter meter) {
+            DataStateMachine data,
+            Collection collection,
+            ReadableShards readable,
+            @Nullable List<StoredIds> keys,
+            long timeMs,
+            WorkMeter meter) {
         boolean canExpire = timeMs != Expiry.NO_TIME && collection.schema().expiryField() != null;
         if ((areAllRows(collection, readable) && !canExpire)
                 || data.quarantine().isActive()) {
-            return collection.store().size();
+            return keys == null ? collection.store().size() : 0;
         }
         var hidden = new HiddenShards(collection.id(), data.shards().shardCount(), readable.hidden());
         StoreIndex index = collection.store().payloadIndex();
@@ -61,10 +76,12 @@ public final class VisiblePoints {
                 PayloadSearcher searcher = index.searcher(
                                 view.begin(), collection.schema(), data.featureVersion(), hidden, meter)
                         .at(timeMs)) {
-            return searcher.visible().count();
+            return (keys == null ? searcher : searcher.withinKeys(KeyedRows.existing(view, keys)))
+                    .visible()
+                    .count();
         } catch (VectorsException failure) {
             data.quarantine().absorb(collection.id(), failure);
-            return collection.store().size();
+            return keys == null ? collection.store().size() : 0;
         }
     }
 

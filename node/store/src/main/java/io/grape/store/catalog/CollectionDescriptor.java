@@ -1,12 +1,15 @@
 package io.grape.store.catalog;
 
 import io.grape.common.security.Principal;
+import io.grape.common.security.ShardKeyScope;
 import io.grape.engine.StorageColumns;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Sharding;
 import io.grape.vectors.model.Column;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A collection as every group knows it: its definition, and the forms derived from that. Immutable. */
 public sealed class CollectionDescriptor permits Collection {
@@ -46,9 +49,15 @@ public sealed class CollectionDescriptor permits Collection {
         return definition.isDropped() ? List.of() : definition.aliases();
     }
 
-    /** Returns whether the collection is in a caller's scope. */
+    /** Returns whether the collection is in a caller's scope. Without shard keys, it could hold the points of any tenant. */
     public boolean isAccessibleTo(Principal caller) {
-        return caller.mayAccess(name(), liveAliases());
+        return caller.mayAccess(name(), liveAliases())
+                && (schema().sharding() == Sharding.BY_KEY || shardKeysOf(caller) == null);
+    }
+
+    /** Returns the shard keys to which a caller is limited here, or null for all. */
+    public @Nullable ShardKeyScope shardKeysOf(Principal caller) {
+        return caller.shardKeysOn(name(), liveAliases());
     }
 
     /** Returns the committed schema. */

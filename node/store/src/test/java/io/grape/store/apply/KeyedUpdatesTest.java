@@ -5,8 +5,10 @@ import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ImportRowsEncoder;
@@ -201,6 +203,23 @@ class KeyedUpdatesTest {
         assertThat(under(A, KeyChange.DELETE)).isEqualTo("3 changed");
         assertThat(rows(A)).isEmpty();
         assertThat(rows(B)).hasSize(3);
+    }
+
+    @Test
+    void fromVersion6OnlyAnInsertNeedsItsKey() {
+        ShardKey colliding = ShardKey.of("colliding");
+        store.put(keyRecord(colliding, ShardKey.of("first")));
+        store.publish();
+        var activate = new ActivateFeatureVersionEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .featureVersion(FeatureVersion.V6);
+        machine.apply(++index, EntryType.COMMAND.value(), buffer, 0, activate.limit());
+
+        assertThat(under(ABSENT, Update.delete(ALL), Update.delete(ids(0)))).isEqualTo("0 changed");
+        assertThat(under(ABSENT, Update.delete(ALL), Update.upsert(point(1, 1))))
+                .startsWith("UNKNOWN_SHARD_KEY");
+        assertThat(under(ABSENT, KeyChange.DELETE)).startsWith("UNKNOWN_SHARD_KEY");
+        assertThat(under(colliding, Update.delete(ALL))).startsWith("UNKNOWN_SHARD_KEY");
     }
 
     /** Real collisions are too expensive to find, so the test stores rows under the hashes of other values. */

@@ -43,7 +43,7 @@ public final class Inputs {
 
     private final List<SourceFile> files = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
-    private final ReadOptions options;
+    private ReadOptions options;
 
     private Inputs(ReadOptions options) {
         this.options = options;
@@ -163,6 +163,13 @@ public final class Inputs {
                     path + " has " + file.vectors() + ", but "
                             + files.getFirst().path() + " has "
                             + files.getFirst().vectors() + "; import them separately");
+        }
+    }
+
+    /** Puts the rows under a shard key, unless they have one. */
+    public void defaultShardKey(ShardKey key) {
+        if (!hasShardKeys()) {
+            options = options.withShardKey(key);
         }
     }
 

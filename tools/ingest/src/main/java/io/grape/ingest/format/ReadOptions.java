@@ -51,6 +51,10 @@ public record ReadOptions(
         this(format, columns, dataset, header, firstId, shardKey, null, null);
     }
 
+    ReadOptions withShardKey(ShardKey key) {
+        return new ReadOptions(format, columns, dataset, header, firstId, key, decimalMark, dateOrder);
+    }
+
     /** Rejects options that have no effect on a format. */
     void requireApplicable(OpenFile file, InputFormat fileFormat) {
         String files = fileFormat.name().toLowerCase(Locale.ROOT) + " files";
