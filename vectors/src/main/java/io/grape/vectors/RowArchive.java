@@ -50,7 +50,8 @@ public final class RowArchive implements AutoCloseable {
 
     /** Returns the manifest of an empty archive for the writes after a sequence number. */
     public static StoreManifest emptyManifest(long afterSequence) {
-        return StoreManifest.empty(SIZES, List.of(), afterSequence);
+        var counts = new StoreManifest.Counts(0, 0, 0, 0, 0, 0, 0);
+        return new StoreManifest(0, afterSequence, afterSequence, 0, SIZES, counts, List.of());
     }
 
     /** Opens an existing directory at a manifest, and discards what was appended later. */

@@ -30,9 +30,12 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drives one replica's history as the apply thread and the checkpoints do. Each step takes one second, and one log entry. */
 class ReplicaHistoryTest {
@@ -150,6 +153,19 @@ class ReplicaHistoryTest {
 
         assertThat(from()).isBetween(START + 5, second - 3);
         assertThat(disk.historyBytes()).isBetween(1L, 2L << 20);
+        assertRangeIsExact();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 60})
+    void oneCompactionFillsSeveralSegments(int overwrites) {
+        open(2 << 20);
+        IntStream.range(0, overwrites).forEach(_ -> overwrite());
+
+        overwriteAndCompact(1);
+
+        assertThat(from()).isLessThan(second - 5);
+        assertThat(history.archives().getFirst().segments()).hasSizeGreaterThan(1);
         assertRangeIsExact();
     }
 
