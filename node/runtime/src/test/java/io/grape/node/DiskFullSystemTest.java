@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.admin.CompactionResult;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Point;
+import io.grape.model.filter.Filter;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.schema.Metric;
 import io.grape.model.update.Selector;
@@ -21,6 +24,9 @@ import io.grape.shards.health.ClusterHealth;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.agrona.CloseHelper;
@@ -30,6 +36,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a node whose file system fills up while the journal still has enough space. */
 @Timeout(300)
@@ -117,6 +125,42 @@ class DiskFullSystemTest {
             disk.leaveFree(50);
             Wait.until("its removal", () -> client.listDroppedCollections().isEmpty());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void historyGivesWayBeforeAWriteIsRefused(boolean isByFilter) throws IOException {
+        var settings = Map.of(
+                "GRAPE_THREADING", "shared",
+                "GRAPE_JOURNAL_SEGMENT_MIB", "16",
+                "GRAPE_JOURNAL_MIN_FREE_MIB", "16",
+                "GRAPE_INDEX_ENABLED", "false");
+        try (EmbeddedGrape grape = EmbeddedGrape.start(NodeConfigFile.single(disk.data(), config.port(), settings))) {
+            CollectionClient points = grape.client().createCollection("points", DIMENSION, Metric.DOT);
+            points.upsert(pointsOf(1));
+            Instant written = points.history().until();
+            Wait.until("the next second", () -> points.history().until().isAfter(written));
+            points.upsert(pointsOf(2));
+            points.compact();
+            disk.leaveFree(36);
+            assertThat(points.history().from()).isBeforeOrEqualTo(written.plusSeconds(1));
+
+            if (isByFilter) {
+                points.update(Update.setPayload(Selector.where(Filter.all()), Map.of("text", "x".repeat(1200))));
+            } else {
+                assertThat(LongStream.range(1 << 20, 1 << 21)
+                                .allMatch(id -> tryUpsert(grape.client(), points.info(), id)))
+                        .isFalse();
+            }
+
+            assertThat(points.history().from()).isAfter(written.plusSeconds(1));
+        }
+    }
+
+    private static List<Point> pointsOf(float component) {
+        float[] vector = new float[DIMENSION];
+        Arrays.fill(vector, component);
+        return LongStream.range(0, 3000).mapToObj(id -> Point.of(id, vector)).toList();
     }
 
     @Test

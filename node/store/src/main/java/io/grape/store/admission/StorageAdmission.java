@@ -9,6 +9,7 @@ import io.grape.codecs.sbe.ImportRowsDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.common.security.Principal;
+import io.grape.model.update.Update;
 import io.grape.platform.HotPath;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.apply.StorageAllowance;
@@ -22,6 +23,7 @@ import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,11 +176,22 @@ public final class StorageAdmission {
                 : request.reject(ErrorCode.STORAGE_FULL, describeDisk(collection, bytes, rowBytes));
     }
 
-    /** Delays a write by filter while history has the space that it could need, because its allowance cannot grow once it is proposed. */
-    static void awaitRoomForAllPayloads(Collection collection) {
+    /**
+     * Delays a write by filter while history has the space that it could need, because its allowance cannot grow once it is proposed.
+     * It may write every payload again, and add its own length to each match.
+     */
+    static void awaitRoomForMatches(
+            RequestView request, List<Update> operations, Collection collection, DataStateMachine state) {
         CollectionStore store = collection.store();
-        long bytes = HEADROOM_DIVISOR * store.payloadBytes();
-        if (store.disk().reclaim(store.growthBytes(store.size(), bytes))) {
+        // An allowance is rounded down to a power of two.
+        long factor = 2L * HEADROOM_DIVISOR * estimateGroups(state.shards());
+        LongUnaryOperator neededBytes = matches -> store.growthBytes(
+                store.size(), factor * Math.min(MAX_EXTRA_BYTES, store.payloadBytes() + matches * request.length()));
+        if (store.disk().historyBytes() > 0
+                && !store.disk().fits(neededBytes.applyAsLong(store.size()))
+                && store.disk()
+                        .reclaim(
+                                neededBytes.applyAsLong(StrictWrites.estimateMatches(operations, collection, state)))) {
             throw BackPressure.DISK_SPACE.error();
         }
     }

@@ -208,7 +208,8 @@ final class StrictWrites {
         return hasKeys || shards == 0 ? used : used * groups.router().table().shardCount() / shards;
     }
 
-    private static long estimateMatches(List<Update> operations, Collection collection, DataStateMachine state) {
+    /** Returns about how many points the operations select by filter. */
+    static long estimateMatches(List<Update> operations, Collection collection, DataStateMachine state) {
         List<Update> byFilter = operations.stream()
                 .filter(operation -> Updates.filter(operation) != null)
                 .toList();

@@ -130,7 +130,7 @@ public final class WriteAdmission {
         }
         if (operations.stream()
                 .anyMatch(operation -> addsData(operation) && Updates.filter(Updates.unwrapped(operation)) != null)) {
-            StorageAdmission.awaitRoomForAllPayloads(collection);
+            StorageAdmission.awaitRoomForMatches(request, operations, collection, group.data());
         }
         strict.checkUpdate(request, group, operations);
         onAccepted.accept(operations);
