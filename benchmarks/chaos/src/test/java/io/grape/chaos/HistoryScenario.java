@@ -1,6 +1,7 @@
 package io.grape.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.cli.GrapeCli;
 import io.grape.cli.demo.cluster.ClusterSpec;
@@ -10,6 +11,9 @@ import io.grape.client.LayoutChange;
 import io.grape.platform.testing.SeededTest;
 import io.grape.platform.testing.Wait;
 import io.grape.shards.health.ClusterHealth;
+import io.grape.testbed.DiskMode;
+import io.grape.testbed.FaultyCluster;
+import io.grape.testbed.Mutant;
 import io.grape.testbed.process.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares every noted time with the model, after faults that must cost no history. */
@@ -60,6 +65,29 @@ class HistoryScenario {
                 assertEveryTime();
                 cluster.kill(2);
                 assertEveryTime();
+            }
+        }
+    }
+
+    @Test
+    void injectedDefectIsFound() throws IOException {
+        var options = new FaultyCluster.Options(
+                List.of("-Xmx384m", "-XX:TieredStopAtLevel=1"),
+                1,
+                _ -> "",
+                DiskMode.SHARED,
+                false,
+                false,
+                Mutant.HISTORY_WITHOUT_ARCHIVE);
+        try (FaultyCluster cluster = FaultyCluster.start(directory, 1, options)) {
+            check = new HistoryCheck(cluster.processes(), new SplittableRandom(1));
+            check.stop();
+            try (GrapeClient connected = check.connect()) {
+                client = connected;
+                runRounds(8);
+                client.collection("history").compact();
+
+                assertThatThrownBy(this::assertEveryTime).hasMessageContaining("differs from the model");
             }
         }
     }

@@ -71,6 +71,9 @@ public enum Mutant {
                     "io.grape.raft.core.Replicator",
                     "coalescedHeartbeatDueNs",
                     code -> code.loadConstant(Long.MAX_VALUE).lreturn())),
+    /** A read of an earlier time misses the rows that a compaction has archived. */
+    HISTORY_WITHOUT_ARCHIVE(new Mutation(
+            "io.grape.vectors.package-info", "io.grape.vectors.PastRows", "addArchive", CodeBuilder::return_)),
     /** A checkpoint refers to unsynced rows. Detected by power cuts on a dedicated file system. */
     CHECKPOINT_NOT_SYNCED(
             new Mutation(

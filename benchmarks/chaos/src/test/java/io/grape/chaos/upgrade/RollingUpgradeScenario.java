@@ -9,12 +9,15 @@ import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.admin.NodeStatus;
 import io.grape.codecs.FeatureVersion;
+import io.grape.model.filter.Filter;
+import io.grape.model.update.Selector;
 import io.grape.platform.testing.Wait;
 import io.grape.shards.health.ClusterHealth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,7 +97,28 @@ class RollingUpgradeScenario {
                     .isEqualTo(words.count().points());
             assertConverged(cluster, client);
             assertThat(UpgradeLoad.takeOverExpiredLease(client, 0).inserted()).isOne();
+            assertHasHistory(cluster, client, current, keptPoints);
         }
+    }
+
+    private static void assertHasHistory(LocalCluster cluster, GrapeClient client, Release current, long points)
+            throws Exception {
+        CollectionClient collection = client.collection(UpgradeLoad.NATIVE);
+        Instant upgraded = collection.history().until().plusSeconds(1);
+        Wait.until("a later second", () -> collection.history().until().isAfter(upgraded));
+        collection.delete(Selector.where(Filter.all()));
+
+        current.run(
+                "collection",
+                "rewind",
+                UpgradeLoad.NATIVE,
+                "--to",
+                upgraded.toString(),
+                "--yes",
+                "-e",
+                cluster.endpoint(1));
+
+        assertThat(collection.count().points()).isEqualTo(points);
     }
 
     private LocalCluster start(Release release) throws IOException {

@@ -6,14 +6,18 @@ import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.WriteResult;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Point;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKey;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Update;
 import io.grape.platform.testing.Wait;
@@ -47,6 +51,7 @@ final class UpgradeLoad implements AutoCloseable {
     static final String REST = "rest";
     static final String WORDS = "words";
     private static final String LEASES = "leases";
+    private static final String TENANTS = "tenants";
     private static final int ROUNDS_PER_STEP = 6;
 
     private final LocalCluster cluster;
@@ -79,6 +84,7 @@ final class UpgradeLoad implements AutoCloseable {
         client.createCollection(NATIVE, schema.withExpiry("until"));
         client.createCollection(LEASES, schema.withExpiry("until"));
         client.createCollection(REST, schema);
+        client.createCollection(TENANTS, schema.sharding(Sharding.BY_KEY));
         client.createCollection(WORDS, CollectionSchema.empty().withVector("words", VectorSpec.bm25()));
         this.workers = List.of(
                 start(this::writeAndCount),
@@ -112,6 +118,23 @@ final class UpgradeLoad implements AutoCloseable {
                 Point.of(2 * round + 1, new float[] {1, 0}, Map.of("until", "2000-01-01T00:00:00Z")));
         assertThat(points.count(Filter.field("text").text("nach")).points()).isEqualTo(round + 1);
         takeOverExpiredLease(client, round);
+        addTenant(round);
+    }
+
+    /** The delete and the history succeed only from the activation on, and all replicas must agree on whether the delete does. */
+    private void addTenant(long round) {
+        CollectionClient tenant = client.collection(TENANTS).withShardKey(ShardKey.of(round));
+        succeedsOrFailsWith(ErrorCode.UNKNOWN_SHARD_KEY, () -> tenant.delete(1));
+        assertThat(tenant.upsert(Point.of(1, new float[] {1, 0})).inserted()).isOne();
+        succeedsOrFailsWith(ErrorCode.UNSUPPORTED_VERSION, tenant::history);
+    }
+
+    private static void succeedsOrFailsWith(ErrorCode code, Runnable request) {
+        try {
+            request.run();
+        } catch (GrapeException failure) {
+            assertThat(failure.code()).as("%s", failure).isEqualTo(code);
+        }
     }
 
     /** The insert succeeds only from the activation on, and all replicas must agree on whether it does. */
