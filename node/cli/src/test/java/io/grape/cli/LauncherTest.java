@@ -153,7 +153,8 @@ class LauncherTest {
 
     @Test
     void nodesThatStartTogetherCreateOneCacheWhichLastsUntilAJarOrTheJdkChanges() throws Exception {
-        stubRecorder("");
+        // A node that started after the recording would rightly use its cache.
+        stubRecorder("until grep -qs xxx started; do sleep 0.1; done");
         serveUntilCached(root.resolve("cache"));
         Path jar = Files.createFile(Files.createDirectory(root.resolve("lib")).resolve("a.jar"));
         Path launcher = root.resolve("bin/grape");
@@ -262,7 +263,7 @@ class LauncherTest {
     /** Makes the stub's node wait for the cache, which therefore cannot be created before the node starts. */
     private void serveUntilCached(Path cache) throws IOException {
         String script = """
-                case $* in *' serve') until ls '%s' 2>/dev/null | grep -q 'aot$'; do sleep 0.1; done ;; esac
+                case $* in *' serve') printf x >> started; until ls '%s' 2>/dev/null | grep -q 'aot$'; do sleep 0.1; done ;; esac
                 """.formatted(cache);
         Files.writeString(jdk.resolve("bin/java"), script, StandardOpenOption.APPEND);
     }
