@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -71,11 +70,6 @@ public final class PlatformCheckpointFiles implements CheckpointFiles {
 
     @Override
     public void delete(Path path) throws IOException {
-        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            for (Path child : Directories.list(path)) {
-                delete(child);
-            }
-        }
-        Files.delete(path);
+        Directories.deleteTree(path);
     }
 }
