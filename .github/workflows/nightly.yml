@@ -31,10 +31,6 @@ jobs:
       - run: >-
           sudo --preserve-env=HOME,JAVA_HOME,GRAPE_MAVEN
           ./mvnw -ntp verify -Pslow -Dgrape.test.multiplier=5 -Dmaven.test.failure.ignore
-      - name: Run Qdrant's Rust client
-        run: >-
-          sudo --preserve-env=HOME,JAVA_HOME,GRAPE_MAVEN env "PATH=$PATH"
-          ./mvnw -ntp test -Pintegrations -pl integrations/tests -am -Dtest=CompiledClientsTest -Dsurefire.failIfNoSpecifiedTests=false
       - name: Make the cache and the logs readable
         if: always()
         run: sudo find ~/.m2 /tmp -maxdepth 1 \( -name .m2 -o -name 'junit-*' \) -exec chown -R "$USER" {} +
@@ -46,3 +42,8 @@ jobs:
             verify.log
             **/target/surefire-reports/*.txt
             /tmp/junit-*/**/*.log
+
+  integrations:
+    uses: ./.github/workflows/test.yml
+    with:
+      slow-integrations: true

@@ -5,6 +5,10 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      slow-integrations:
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -15,7 +19,7 @@ env:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
         with:
@@ -28,6 +32,8 @@ jobs:
       # .ci/run installs the servers of the integration tests from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run
+        env:
+          GRAPE_SKIP: ${{ !inputs.slow-integrations && 'slow' || '' }}
       - if: failure()
         uses: actions/upload-artifact@v6
         with:

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requires progress while one link between two nodes is cut; see {@link BrokenLinkCheck}. */
 class BrokenLinkScenario {
-    @Tag("extended")
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"1, 3, 0, 1, true", "2, 3, 2, 0, false", "3, 5, 1, 4, true", "4, 5, 2, 3, false"})
     void serviceContinuesWhileALinkIsCut(long seed, int nodes, int from, int to, boolean bothDirections) {

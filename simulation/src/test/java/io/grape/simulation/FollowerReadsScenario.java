@@ -29,6 +29,7 @@ class FollowerReadsScenario {
     }
 
     @Test
+    @Tag("slow")
     void followerThatIgnoresItsReadIndexIsDetected() {
         Simulation simulation = new Simulation(SimulationConfig.of(3).with(Defect.FOLLOWER_IGNORES_READ_INDEX));
         boolean isDetected = LongStream.rangeClosed(1, 60)

@@ -71,6 +71,7 @@ class MigrationScenario {
     }
 
     @Test
+    @Tag("slow")
     void twoNodesJoinAndOneLeavesDuringMigrations() {
         int shards = 64;
         SimulationConfig config = SimulationConfig.of(5).withGroups(5).withMigrations(1, shards);

@@ -42,6 +42,7 @@ class RetentionScenario {
 
     @ParameterizedTest
     @ValueSource(ints = {THREE_DAYS_MS, -THREE_DAYS_MS})
+    @Tag("slow")
     void oneWrongClockDeletesNothingEarly(int offsetMs) {
         List<RunResult> runs = runWithEachClockWrong(Defect.NONE, offsetMs);
 
@@ -52,6 +53,7 @@ class RetentionScenario {
     }
 
     @Test
+    @Tag("slow")
     void trustInOneClockIsDetected() {
         assertThat(violations(runWithEachClockWrong(Defect.OWN_CLOCK_DECIDES, THREE_DAYS_MS)))
                 .anyMatch(message -> message.contains("were renewed until"));

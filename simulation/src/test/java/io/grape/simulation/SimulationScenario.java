@@ -56,7 +56,7 @@ class SimulationScenario {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("slow")
     void sameSeedProducesSameHistory() {
         Simulation simulation = new Simulation(SimulationConfig.of(3));
         for (long seed = 1; seed <= 8; seed++) {

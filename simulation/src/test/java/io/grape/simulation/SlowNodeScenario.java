@@ -20,12 +20,14 @@ class SlowNodeScenario {
 
     @ParameterizedTest
     @ValueSource(ints = {STOPPED, SLOW_SYNCS, HUNG_SYNCS})
+    @Tag("slow")
     void slowLeaderIsReplacedUntilItHasRecovered(int syncMs) {
         assertThat(run(Defect.NONE, List.of(1), syncMs)).isNull();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {STOPPED, SLOW_SYNCS, HUNG_SYNCS})
+    @Tag("slow")
     void slowLeaderThatStaysIsDetected(int syncMs) {
         assertThat(run(Defect.SLOW_LEADER_STAYS, List.of(1), syncMs)).hasMessageContaining("a slow node still leads");
     }

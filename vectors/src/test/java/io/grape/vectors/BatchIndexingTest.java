@@ -73,7 +73,7 @@ class BatchIndexingTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("extended")
+    @Tag("slow")
     void graphIsAsGoodAsOneBuiltByInsertionAlsoAfterAThirdIsReplaced(BatchShape shape) {
         int rows = 13_500;
         try (IndexedStore bulk = open("bulk", shape);
@@ -209,6 +209,7 @@ class BatchIndexingTest {
     }
 
     @Test
+    @Tag("extended")
     void anyThreadFinishesTheStepsThatAnotherLeft() {
         try (IndexedStore store = withBacklog()) {
             try (GraphIndexer worker = store.indexer().newWorker()) {

@@ -94,7 +94,7 @@ class BoundedScanProperty {
 
     @ParameterizedTest
     @EnumSource(names = {"DOT", "EUCLIDEAN"})
-    @Tag("extended")
+    @Tag("slow")
     void codesRuleOutMostRowsUnderOtherMetrics(Metric metric) {
         assertFewVectorsAreRead(metric);
     }

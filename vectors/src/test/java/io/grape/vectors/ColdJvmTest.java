@@ -79,6 +79,7 @@ class ColdJvmTest {
     /** A kernel that needs type profiles would stay scalar in any JVM that compiled it too early. */
     @ParameterizedTest
     @ValueSource(strings = {"-XX:+UseTypeProfile", "-XX:-UseTypeProfile"})
+    @Tag("slow")
     void probeSelectsEveryKernelAndNoSizeDeoptimizesOne(String option) throws Exception {
         var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         assumeTrue(Boolean.parseBoolean(jvm.getVMOption("UseFMA").getValue()), "the float kernels need FMA");

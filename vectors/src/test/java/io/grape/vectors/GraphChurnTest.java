@@ -53,6 +53,7 @@ class GraphChurnTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void smallGraphKeepsRecallAndSize(Workload workload) {
         checkTurnovers(workload, 1_500, 24, 32);
     }

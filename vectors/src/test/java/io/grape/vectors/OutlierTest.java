@@ -28,6 +28,7 @@ class OutlierTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
+    @Tag("slow")
     void searchWithAStoredVectorFindsItsPoint(int seed, @TempDir Path directory) {
         Random random = new Random(seed);
         Map<Integer, float[]> vectors = new HashMap<>();

@@ -64,7 +64,7 @@ class RecallAuditTest {
                 .containsExactly("PLAIN 3", "LARGE 2");
     }
 
-    @Tag("extended")
+    @Tag("slow")
     @Test
     void targetIsHeldAsQueriesChangeAndAfterChurnAndCompaction() {
         load(0, 12_000);

@@ -62,7 +62,7 @@ class SweepTest {
         assertThat(searcher.ef()).isEqualTo(512);
     }
 
-    @Tag("extended")
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({
         "17, EUCLIDEAN, FLOAT32",

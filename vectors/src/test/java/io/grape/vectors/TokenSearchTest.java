@@ -129,7 +129,7 @@ class TokenSearchTest {
         }
     }
 
-    @Tag("extended")
+    @Tag("slow")
     @Test
     void columnThatIsFilledLaterGetsCentroidsAndHoldsItsTarget() {
         open(32, Metric.COSINE, Datatype.FLOAT32);

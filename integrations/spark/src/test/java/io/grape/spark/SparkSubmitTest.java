@@ -28,9 +28,11 @@ import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.launcher.JavaModuleOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Submits a job with the shaded jar to a Spark cluster that has no other class of Grape or gRPC. */
+@Tag("slow")
 class SparkSubmitTest {
     private static final Path CONNECTOR = Path.of(System.getProperty("grape.spark.connector"));
     private static final String JAVA_HOME = System.getProperty("grape.spark.java", System.getProperty("java.home"));

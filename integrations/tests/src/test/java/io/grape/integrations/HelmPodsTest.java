@@ -28,6 +28,7 @@ import tools.jackson.databind.JsonNode;
  * Runs the chart's pods as processes, each on its own loopback address, with a hosts file in place of DNS. A pod gets only
  * the secrets that it mounts.
  */
+@Tag("slow")
 class HelmPodsTest {
     private static final int PODS = 4;
     private static final String ADMIN = "-H \"api-key: $(cat admin.key)\"";

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -106,6 +107,7 @@ class NginxTest {
     }
 
     @Test
+    @Tag("slow")
     void importSurvivesBrokenConnectionsAndTheOtherCommandsSeeEveryPointOnce() throws IOException {
         grape("collection create -c words --dimension 100 --metric cosine");
         CompletableFuture<String> ingest;

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,12 +20,8 @@ class PythonClientsTest {
         "client, 1",
         "client, 3",
         "langchain, 1",
-        "langchain, 3",
         "llama_index, 1",
-        "llama_index, 3",
         "haystack, 1",
-        "haystack, 3",
-        "differential, 1",
         "differential, 3"
     })
     void suitePasses(String suite, int nodes) throws Exception {
@@ -36,6 +33,13 @@ class PythonClientsTest {
 
         assertThat(python(environment, "-m", "pytest", "-q", "--tb=short", "src/test/python/test_" + suite + ".py"))
                 .containsPattern("[1-9]\\d* passed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"langchain, 3", "llama_index, 3", "haystack, 3", "differential, 1"})
+    @Tag("slow")
+    void suitePassesOnTheOtherClusterSize(String suite, int nodes) throws Exception {
+        suitePasses(suite, nodes);
     }
 
     @ParameterizedTest

@@ -199,7 +199,7 @@ class ClusterInitTest {
 
     /** Each host has its own loopback address and directory, and a hosts file replaces DNS. */
     @Test
-    @Tag("extended")
+    @Tag("slow")
     void guideEndsWithAVerifiedHttpsRequestToEachNode() throws IOException {
         Files.write(
                 directory.resolve("hosts"),

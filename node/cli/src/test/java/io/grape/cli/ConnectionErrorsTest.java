@@ -74,7 +74,7 @@ class ConnectionErrorsTest {
 
     /** Runs in a process, so that anything logged counts too. */
     @ParameterizedTest
-    @Tag("extended")
+    @Tag("slow")
     @CsvSource(delimiter = '|', textBlock = """
             http://SERVER/502     | HTTP 502
             http://127.0.0.1:1    | nothing accepts connections

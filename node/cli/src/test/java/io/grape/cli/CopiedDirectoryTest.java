@@ -42,6 +42,7 @@ class CopiedDirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void copyIsRefusedUnlessTheMemberIsMoved() throws IOException {
         String first = serve("a", newPort());
         awaitUid("a");

@@ -324,7 +324,7 @@ class CopyCommandTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("slow")
     void signalsLeaveNoPartialTargetAndAUrlWorks() throws IOException {
         fill(client, 600);
         String url = node.awaitGateway().orElseThrow().httpUrl();
@@ -356,7 +356,7 @@ class CopyCommandTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("slow")
     void scopedKeyAndExhaustedBudgetLeaveNothing() throws IOException {
         String keys = directory.resolve("keys").toString();
         Path admin = addKey(keys, "admin", "*");

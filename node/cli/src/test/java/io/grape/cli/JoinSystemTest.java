@@ -58,6 +58,7 @@ class JoinSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void singleNodeGrowsToThreeAndIsReplacedAtItsAddress() throws IOException {
         String seed = startFirst("shards: 16, groups: per-node, replace-after-s: 77", "");
         try (GrapeClient client = connect(seed)) {

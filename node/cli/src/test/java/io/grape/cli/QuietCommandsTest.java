@@ -26,6 +26,7 @@ class QuietCommandsTest {
     private Path directory;
 
     @Test
+    @Tag("slow")
     void helpAndStatusPrintNoWarningEvenWithAnUnusableCache() throws IOException {
         assertThat(grape(ExitCode.OK, "--help")).startsWith("Usage: grape");
         // A class path with directories cannot be recorded, so the launcher leaves an empty file.

@@ -23,6 +23,7 @@ class QuietLogSystemTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
+    @Tag("slow")
     void startClientsRollingRestartAndStopLogNoError(@TempDir Path directory) throws Exception {
         try (CrashTestCluster cluster = CrashTestCluster.start(directory, "quiet", TIMEOUT, TIMEOUT, "")) {
             LocalCluster nodes = cluster.processes();

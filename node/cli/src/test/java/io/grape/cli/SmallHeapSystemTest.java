@@ -30,6 +30,7 @@ class SmallHeapSystemTest {
     private int port;
 
     @Test
+    @Tag("slow")
     void concurrentBatchesWithLargeResultsAreAnsweredOrShed(@TempDir Path directory) throws IOException {
         port = FreePorts.find(1).getFirst();
         try (http;

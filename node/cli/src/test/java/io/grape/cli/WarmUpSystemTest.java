@@ -56,6 +56,7 @@ class WarmUpSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void firstSearchesAfterARestartLoadFewClassesAndTheWarmUpLeavesNoTrace() throws IOException {
         start(0);
         await("/readyz", "are ready");

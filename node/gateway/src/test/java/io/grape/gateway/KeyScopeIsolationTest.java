@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The attacks with a scoped admin key, which can also create, drop and maintain collections. */
+@Tag("extended")
 class KeyScopeIsolationTest extends ScopeIsolationTest {
     @Override
     String credential(TestCluster cluster) {

@@ -342,7 +342,7 @@ abstract class ScopeIsolationTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("slow")
     void pointsCannotFillTheNode(@TempDir Path directory) {
         try (var own = new TwoScopes(directory, "{node-budget-mib: 200, in-flight-mib: 1}", this::credential)) {
             CollectionClient mine = own.attacker.collection("mine");

@@ -55,6 +55,7 @@ class DamagedDropSystemTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void nodeStartsAndRemovesTheCollection(Damage damage) throws IOException {
         Path store;
         try (EmbeddedGrape grape = start()) {

@@ -115,6 +115,7 @@ class GraphSearchSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void indexingBacklogIncludesTheFollowersThatRespond() {
         try (TestNodes nodes = new TestNodes(directory, TestSettings.checkpoints(100, 300, 20, 256))) {
             nodes.setIndex(TestSettings.index(false, 500, 1));

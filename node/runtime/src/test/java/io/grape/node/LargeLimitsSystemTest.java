@@ -56,6 +56,7 @@ class LargeLimitsSystemTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
+    @Tag("slow")
     void everyRankingCanBePagedToItsEnd(int groups) {
         try (TestNodes nodes = start(groups);
                 GrapeClient client = nodes.connect(Duration.ofSeconds(60))) {

@@ -149,6 +149,7 @@ class LocalReadsTest {
     }
 
     @Test
+    @Tag("extended")
     void threadThatMustNotWaitIsAnsweredOnlyAShortRead() throws Exception {
         CollectionClient points = start(1, 1);
         write(points, POINTS, 1);
@@ -278,6 +279,7 @@ class LocalReadsTest {
     }
 
     @Test
+    @Tag("extended")
     void shortReadPassesLongOnesAndAnInterruptStopsThem() throws Exception {
         CollectionClient points = start(1, 1);
         write(points, POINTS, 1);

@@ -138,6 +138,7 @@ class UndropSystemTest {
 
     /** A file of the live collection doubles just when the next batch would reach the budget. */
     @Test
+    @Tag("slow")
     void droppedCollectionsMakeRoomForLargeWrites() {
         try (EmbeddedGrape grape =
                 start(Map.of("GRAPE_LIMITS_NODE_BUDGET_MIB", "300", "GRAPE_LIMITS_IN_FLIGHT_MIB", "16"))) {

@@ -220,6 +220,7 @@ class UpdatesSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void morePointsThanAMessageListsAreWrittenAndReadAtomically() {
         CollectionInfo info =
                 client.createCollection("long-batch", 1, Metric.EUCLIDEAN).info();

@@ -60,6 +60,7 @@ class RandomFaultsScenario {
 
     @ParameterizedTest(name = "nodes={0}, initial voters={1}, leases={2}")
     @CsvSource({"3, 3, false", "5, 3, false", "5, 5, false", "3, 3, true"})
+    @Tag("slow")
     void safetyHoldsUnderFalseLeaderFailureReports(int size, int voters, boolean leases) {
         RaftTiming timing = leases ? SimCluster.LEASES : SimCluster.TIMING;
 
@@ -74,6 +75,7 @@ class RandomFaultsScenario {
 
     @ParameterizedTest(name = "nodes={0}, initial voters={1}")
     @CsvSource({"4, 1", "5, 3", "7, 3"})
+    @Tag("slow")
     void safetyHoldsUnderMembershipChangesTransfersAndSnapshots(int size, int voters) {
         Totals totals = runSeeds(
                 SEEDS,
@@ -87,6 +89,7 @@ class RandomFaultsScenario {
     }
 
     @Test
+    @Tag("slow")
     void leasesAreSafeWhenEnabledByRollingRestart() {
         SimFaults severe = SimFaults.FALSE_ALARMS_AND_PARTITIONS;
         for (SimFaults faults : List.of(SimFaults.FALSE_ALARMS, severe)) {

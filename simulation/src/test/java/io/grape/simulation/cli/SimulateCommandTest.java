@@ -67,7 +67,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("slow")
     void failurePrintsMinimizedScriptAndReproductionCommand() throws IOException {
         // Which check notices the defect first depends on the schedule, and any change of the messages alters that.
         Simulation simulation = new Simulation(SimulationConfig.of(3).with(Defect.DISK_IGNORES_SYNC));
@@ -119,7 +119,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("slow")
     void eachStepModeListsRunsThatMissTheirStep() {
         assertThat(run(
                         "--each-step",

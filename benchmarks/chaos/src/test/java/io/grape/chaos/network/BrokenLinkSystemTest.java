@@ -34,7 +34,7 @@ class BrokenLinkSystemTest {
 
     /** Needs no privileges, but cuts only the messages between peers, and not those of a gateway. */
     @Test
-    @Tag("extended")
+    @Tag("slow")
     void everyNodeServesWhilePeerMessagesAreDropped(@TempDir Path directory) throws IOException {
         try (FaultyCluster cluster = start(directory, false)) {
             prepare(cluster);

@@ -37,7 +37,7 @@ class SlowLeaderScenario {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("slow")
     void leaderWithAHungDiskIsReplaced(@TempDir Path directory) throws IOException {
         slowLeaderIsReplaced(Fault.SYNCS_HANG, directory);
     }

@@ -268,7 +268,7 @@ abstract class MigrationDriverTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("slow")
     void hundredsOfThousandsOfPointsChangeDuringMigration(@TempDir Path directory) {
         fill(directory, List.of(SHARD), 2_000, 64L << 20);
         driver.request(SHARD, 2, _ -> {});

@@ -35,6 +35,7 @@ class CheckpointTriggersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void replicaKilledAfterIndexingALoadIndexesNothingAgain(boolean hasCheckpointOfAllEntries) throws Exception {
         try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, NO_LIMITS, 4096)) {
             cluster.index(new IndexConfig(true, 20, 1 << 30, size -> new GraphConfig(size, 1 << 12, 40, 16, 1)));

@@ -55,7 +55,7 @@ class TextRankingProperty {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("extended")
+    @Tag("slow")
     void pruningChangesNeitherScoresNorTies(boolean isNested) throws IOException {
         run(isNested, 16_000, 4);
     }

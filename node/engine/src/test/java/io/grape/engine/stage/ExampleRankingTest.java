@@ -212,6 +212,7 @@ class ExampleRankingTest {
     }
 
     @Test
+    @Tag("slow")
     void manyCopiesAreFoundWithoutAScanAfterTheirEdgesAreCut(@TempDir Path directory) {
         try (RankedStore repaired = new RankedStore(directory, DIMENSION, Metric.COSINE)) {
             for (int id = 2 * POINTS - 1; id >= 0; id--) {
