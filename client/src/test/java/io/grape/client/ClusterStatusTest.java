@@ -17,6 +17,7 @@ import io.grape.shards.replicas.Layout;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +67,22 @@ class ClusterStatusTest {
         assertThat(one.health()).isEqualTo(ClusterHealth.YELLOW);
         assertThat(one.reasons()).contains("the replica of group 1 on node 1 is quarantined: bad row");
         assertThat(all.health()).isEqualTo(ClusterHealth.RED);
+    }
+
+    @Test
+    void leadershipTransferIsNotAnOutage() {
+        AtomicInteger replies = new AtomicInteger();
+        ClusterStatus status = collect(
+                (node, group) -> replica(node, group, group == 1 && replies.incrementAndGet() <= 4 ? -1 : 2, true, ""));
+
+        assertThat(status.reasons()).isEmpty();
+    }
+
+    @Test
+    void groupThatStaysWithoutALeaderIsRed() {
+        ClusterStatus status = collect((node, group) -> replica(node, group, group == 1 ? -1 : 2, true, ""));
+
+        assertThat(status.health()).isEqualTo(ClusterHealth.RED);
     }
 
     private static ClusterStatus collect(BiFunction<Integer, Integer, NodeStatus> replicas) {

@@ -18,11 +18,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Queries all replicas, and passes their replies, and the absence of replies, to {@link Health}. */
 public final class StatusCollector {
+    private static final int ELECTION_POLLS = 10;
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private StatusCollector() {}
 
     /** Calls {@code query} with the node id and group id of every replica, and waits for the responses. */
@@ -61,7 +66,30 @@ public final class StatusCollector {
                         table.shardCountOf(group.groupId())));
             }
         });
+        // Nodes balance leaders at any time, and the moment of such a transfer must not look like an outage.
+        for (int i = 0; i < ELECTION_POLLS && groups.stream().anyMatch(StatusCollector::isElecting); i++) {
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
+            groups.replaceAll(group -> isElecting(group) ? askAgain(group, query) : group);
+        }
         return new ClusterStatus(nodes, groups, table.shardCount(), assess(nodes, groups));
+    }
+
+    /** Returns whether enough voters responded to elect a leader, but do not all follow one. */
+    private static boolean isElecting(Group group) {
+        List<NodeStatus> voters = group.voters().stream()
+                .map(group::replica)
+                .filter(Objects::nonNull)
+                .toList();
+        int leader = group.leaderNodeId();
+        return voters.size() > group.voters().size() / 2
+                && (leader < 0 || voters.stream().anyMatch(voter -> voter.leaderNodeId() != leader));
+    }
+
+    private static Group askAgain(Group group, BiFunction<Integer, Integer, CompletableFuture<NodeStatus>> query) {
+        List<CompletableFuture<NodeStatus>> pending = group.replicas().stream()
+                .map(replica -> query.apply(replica.nodeId(), group.groupId()))
+                .toList();
+        return new Group(group.groupId(), group.members(), group.voters(), responses(pending), group.shards());
     }
 
     private static List<NodeStatus> responses(List<CompletableFuture<NodeStatus>> pending) {
