@@ -94,7 +94,7 @@
         <qdrant.version>1.19.0</qdrant.version>
         <postgresql.version>42.7.15</postgresql.version>
         <fastcsv.version>4.1.0</fastcsv.version>
-        <hardwood.version>1.1.0.Beta3</hardwood.version>
+        <hardwood.version>1.1.0.Final</hardwood.version>
         <parquet.version>1.18.2</parquet.version>
         <zstd.version>1.5.7-28</zstd.version>
         <brotli.version>1.23.0</brotli.version>

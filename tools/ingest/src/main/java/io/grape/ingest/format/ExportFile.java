@@ -1,12 +1,12 @@
 package io.grape.ingest.format;
 
 import dev.hardwood.OutputFile;
-import dev.hardwood.metadata.CompressionCodec;
 import dev.hardwood.metadata.LogicalType;
 import dev.hardwood.metadata.PhysicalType;
 import dev.hardwood.metadata.RepetitionType;
 import dev.hardwood.schema.FileSchema;
 import dev.hardwood.writer.ColumnEncoding;
+import dev.hardwood.writer.Compression;
 import dev.hardwood.writer.ParquetFileWriter;
 import dev.hardwood.writer.WriterConfig;
 import io.grape.mapping.KeyValues;
@@ -170,8 +170,8 @@ public final class ExportFile {
     public static long writeParquet(Path path, CollectionSchema schema, List<ShardKey> emptyKeys, Iterable<Hit> points)
             throws IOException {
         WriterConfig config = WriterConfig.builder()
-                .codec(CompressionCodec.SNAPPY)
-                .encoding(ColumnEncoding.PLAIN)
+                .compression(Compression.snappy())
+                .defaultEncoding(ColumnEncoding.PLAIN)
                 .rowGroupBufferTargetBytes(GROUP_BYTES)
                 .build();
         long count = 0;
@@ -189,10 +189,9 @@ public final class ExportFile {
     private static FileSchema parquetSchema(CollectionSchema schema) {
         RepetitionType required = RepetitionType.REQUIRED;
         Consumer<FileSchema.ElementBuilder> floats = element -> element.primitive(PhysicalType.FLOAT, required);
-        FileSchema.Builder builder =
-                FileSchema.builder("points").addColumn("id", PhysicalType.BYTE_ARRAY, required, LogicalType.string());
+        FileSchema.Builder builder = FileSchema.builder("points").primitive("id", LogicalType.string(), required);
         if (schema.sharding() == Sharding.BY_KEY) {
-            builder.addColumn(SHARD_KEY, PhysicalType.BYTE_ARRAY, required, LogicalType.string());
+            builder.primitive(SHARD_KEY, LogicalType.string(), required);
         }
         for (VectorColumn column : schema.columns()) {
             String name = columnName(column.name());
@@ -208,7 +207,6 @@ public final class ExportFile {
                                     .list("values", required, floats));
             }
         }
-        return builder.addColumn("payload", PhysicalType.BYTE_ARRAY, required, LogicalType.string())
-                .build();
+        return builder.primitive("payload", LogicalType.string(), required).build();
     }
 }

@@ -43,6 +43,7 @@ final class IndexedInputFile implements InputFile {
 
     /** Returns an equivalent file in which every column chunk above {@code maxChunkBytes} has an offset index. */
     static InputFile of(InputFile file, long maxChunkBytes) throws IOException {
+        file.open();
         // Hardwood reads the footer first, so that it reports any damage.
         boolean needsIndex = ParsedFooter.readFrom(file).metaData().rowGroups().stream()
                 .flatMap(group -> group.columns().stream())

@@ -1,10 +1,10 @@
 package io.grape.ingest.format;
 
 import dev.hardwood.HardwoodContext;
+import dev.hardwood.InputFile;
 import dev.hardwood.metadata.RowGroup;
 import dev.hardwood.reader.ColumnReaders;
 import dev.hardwood.reader.ParquetFileReader;
-import dev.hardwood.reader.ReaderConfig;
 import dev.hardwood.schema.ColumnProjection;
 import dev.hardwood.schema.SchemaNode;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Reads Parquet with Hardwood, whose own threads decode the pages.
+ * Reads Parquet with Hardwood, on the calling thread: a pool would cost more processor time than it saves.
  *
  * <p>Rows are assembled from batches of columns. The library's row reader boxes every component, and sizes its batches
  * without regard to the length of texts.
@@ -38,11 +38,8 @@ final class ParquetTable implements Table {
     ParquetTable(OpenFile file, ReadOptions options) throws IOException {
         this.file = file;
         parquet = file.own(ParquetFileReader.open(
-                IndexedInputFile.of(file.own(new ChannelInputFile(file.seekablePath())), Integer.MAX_VALUE),
-                file.own(HardwoodContext.create(1)),
-                ReaderConfig.builder()
-                        .option("hardwood.fixed-list-fast-path", "true")
-                        .build()));
+                IndexedInputFile.of(file.own(InputFile.of(file.seekablePath())), Integer.MAX_VALUE),
+                file.own(HardwoodContext.create(0))));
         requireHeap(Runtime.getRuntime().maxMemory());
         long rowBytes = parquet.getFileMetaData().rowGroups().stream()
                 .mapToLong(ParquetTable::rowBytes)
@@ -59,7 +56,7 @@ final class ParquetTable implements Table {
         addRangeIndex();
     }
 
-    /** Every column is decoded at once. If the library's threads run out of memory, the import cannot explain why. */
+    /** Every column is decoded at once. Running out of memory would end the import without an explanation. */
     void requireHeap(long heapBytes) {
         for (RowGroup group : parquet.getFileMetaData().rowGroups()) {
             long bytes = 2

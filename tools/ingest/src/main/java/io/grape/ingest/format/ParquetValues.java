@@ -3,6 +3,7 @@ package io.grape.ingest.format;
 import dev.hardwood.metadata.LogicalType;
 import dev.hardwood.metadata.PhysicalType;
 import dev.hardwood.metadata.RepetitionType;
+import dev.hardwood.reader.BinaryValues;
 import dev.hardwood.reader.ColumnReader;
 import dev.hardwood.reader.ColumnReaders;
 import dev.hardwood.schema.SchemaNode;
@@ -122,11 +123,12 @@ record ParquetValues(ColumnReaders readers) {
     }
 
     private static float[] float16s(ColumnReader column, int from, int to) {
-        ByteBuffer bytes = ByteBuffer.wrap(column.getBinaryValues()).order(ByteOrder.LITTLE_ENDIAN);
-        int[] starts = column.getBinaryStarts();
+        BinaryValues values = column.getBinaryValues();
         float[] floats = new float[to - from];
-        for (int i = 0; i < floats.length; i++) {
-            floats[i] = Float.float16ToFloat(bytes.getShort(starts[from + i]));
+        for (int i = from; i < to; i++) {
+            byte[] bytes = values.buffer(i);
+            int start = values.start(i);
+            floats[i - from] = Float.float16ToFloat((short) (bytes[start] & 0xFF | bytes[start + 1] << Byte.SIZE));
         }
         return floats;
     }
@@ -138,11 +140,7 @@ record ParquetValues(ColumnReaders readers) {
             case DOUBLE -> column.getDoubles()[i];
             case INT32 -> integer(leaf, column.getInts()[i]);
             case INT64 -> integer(leaf, column.getLongs()[i]);
-            default ->
-                binary(
-                        leaf,
-                        Arrays.copyOfRange(
-                                column.getBinaryValues(), column.getBinaryStarts()[i], column.getBinaryEnds()[i]));
+            default -> binary(leaf, column.getBinaryValues().getBinary(i));
         };
     }
 

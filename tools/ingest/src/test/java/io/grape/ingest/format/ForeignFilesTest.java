@@ -96,7 +96,7 @@ class ForeignFilesTest {
     @ValueSource(strings = {"pages.parquet", "nulls.parquet", "types.parquet", "range-index.parquet"})
     void addedOffsetIndexDoesNotChangeTheRows(String name, @TempDir Path directory) throws IOException {
         Path original = Path.of("src/test/resources/writers", name);
-        try (InputFile indexed = IndexedInputFile.of(new ChannelInputFile(original), 0)) {
+        try (InputFile indexed = IndexedInputFile.of(InputFile.of(original), 0)) {
             assertThat(indexed.length()).isGreaterThan(Files.size(original));
             Path copy = Files.write(
                     directory.resolve(name),
