@@ -32,7 +32,11 @@ def run(client: QdrantClient, command: str, options: Mapping[str, Any], operands
     operands = ["@" + operand if operand.startswith("@") else operand for operand in operands]
     pipes: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
     encoded = [argument.encode(errors="surrogateescape") for argument in (*_distribution.LAUNCHER, *arguments, "--", *operands)]
-    with subprocess.Popen(encoded, env=_environment(client.init_options), encoding="utf-8", errors="replace", **pipes) as process:
+    variables = _environment(client.init_options)
+    if command == "ingest" and client.http.client.host.startswith("http:"):
+        # A table mostly needs copying, for which the JVM's optimizing compiler costs more than it saves. TLS depends on it.
+        variables["GRAPE_JAVA_OPTS"] = "-XX:TieredStopAtLevel=1 " + variables.get("GRAPE_JAVA_OPTS", "")
+    with subprocess.Popen(encoded, env=variables, encoding="utf-8", errors="replace", **pipes) as process:
         try:
             output, log = process.communicate(stdin)
         except BaseException:
