@@ -49,6 +49,9 @@ public final class UnknownMembers {
     private static final Set<String> ENVELOPE =
             Set.of("collection_name", "timeout", "read_consistency", "wait", "ordering");
 
+    /** Ignoring one of these would answer with the present points. */
+    private static final Set<String> EARLIER_TIMES = Set.of("at", "as_of", "asof", "at_time");
+
     private UnknownMembers() {}
 
     /** Returns whether a value says nothing, whatever its name. Clients send these for options that are not set. */
@@ -69,7 +72,7 @@ public final class UnknownMembers {
     public static boolean isHarmless(String name, List<String> known, Collection<String> given) {
         String meant = ENVELOPE.contains(name) ? null : resembled(name, known);
         if (meant == null) {
-            return true;
+            return !EARLIER_TIMES.contains(words(name));
         }
         // Beside "query", "query_id" is a label, and not another attempt at the same member.
         return given.contains(meant) && !RESTRICTIONS.contains(meant) && !isMisspelt(words(name), meant);
@@ -80,6 +83,9 @@ public final class UnknownMembers {
         String meant = resembled(name, known);
         if (meant != null && known.contains(meant)) {
             return "did you mean " + Checks.quote(meant) + "?";
+        }
+        if (EARLIER_TIMES.contains(words(name))) {
+            return "to read an earlier time, copy the collection at that time";
         }
         return known.isEmpty() ? "remove it" : "expected " + String.join(", ", known);
     }

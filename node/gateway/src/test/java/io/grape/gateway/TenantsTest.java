@@ -159,10 +159,18 @@ class TenantsTest {
         assertThat(reply.body()).contains("'shard_keys' must be a list");
     }
 
-    @Test
-    void limitBesideTheAccessInvalidatesTheToken() {
-        assertThat(send(TestCluster.token("{'shard_keys':['ann']}"), "GET", "any", "")
+    @ParameterizedTest
+    @ValueSource(strings = {"shard_keys", "shard_key", "shardKeys", "shard-keys"})
+    void limitBesideTheAccessInvalidatesTheToken(String claim) {
+        assertThat(send(TestCluster.token("{'" + claim + "':['ann']}"), "GET", "any", "")
                         .body())
                 .contains("move it into the entries");
+    }
+
+    @Test
+    void misspeltLimitIsCorrectedAndNotRemoved() {
+        assertThat(send(token("any", "'access':'r','shard_key':'ann'"), "GET", "any", "")
+                        .body())
+                .contains("expected collection, access, shard_keys");
     }
 }

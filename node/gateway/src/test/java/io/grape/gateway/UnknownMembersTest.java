@@ -43,6 +43,8 @@ class UnknownMembersTest {
         POST P/query | {'with_payloads':false} | with_payloads | with_payload
         POST P/query | {'search_params':{'exact':true}} | search_params | params
         POST P/query | {'tenants':['ann']} | tenants |
+        POST P/count | {'at':'10 minutes ago'} | at |
+        POST P/scroll | {'asOf':'10 minutes ago'} | asOf |
         POST P/query | {'group_by':'tenant'} | group_by |
         POST P/query | {'params':{'filter':ANN}} | filter |
         POST P/query | {'params':{'excat':true}} | excat | exact

@@ -111,8 +111,7 @@ public final class CollectionAuthorizer {
     private static ErrorCode denyWholeCollection(Principal principal, RequestView request) {
         return request.reject(
                 ErrorCode.FORBIDDEN,
-                principal.describeDenial(
-                        "the operation " + request.operation() + ", which concerns all shard keys of a collection"));
+                principal.describeDenial("exports, history or anything else that concerns all shard keys"));
     }
 
     /** A plain request without a key is left to its handler, which asks for one. */

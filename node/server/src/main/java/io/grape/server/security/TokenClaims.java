@@ -11,12 +11,13 @@ import io.grape.model.ModelException;
 import io.grape.model.json.Input;
 import io.grape.model.json.ShardKeyCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.json.UnknownMembers;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.ShardKeyScopes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
 /** Turns the claims of a token whose signature is valid into a principal, by Qdrant's rules. Stateless. */
@@ -29,7 +30,8 @@ final class TokenClaims {
     /** Qdrant's restrictions, and those of RFC 8693 and RFC 7800. Other claims are the application's own. */
     private static final List<String> UNENFORCED = List.of("value_exists", "payload", "scope", "scp", "cnf");
 
-    private static final Set<String> ENTRY_MEMBERS = Set.of("collection", "access", "shard_keys");
+    private static final List<String> ENTRY_MEMBERS = List.of("collection", "access", "shard_keys");
+    private static final Pattern SHARD_KEYS = Pattern.compile("(?i)shard.?keys?");
     private static final Map<String, Grant> GRANTS =
             Map.of("r", Grant.READ, "prw", Grant.POINTS, "rw", Grant.READ_WRITE);
 
@@ -46,8 +48,11 @@ final class TokenClaims {
                         "Grape does not enforce the claim '" + name + "'; limit the token with 'access' and 'exp'");
             }
         }
-        if (claims.has("shard_keys")) {
-            throw invalid("'shard_keys' has no effect as a claim; move it into the entries of 'access'");
+        for (String name : claims.propertyNames()) {
+            if (SHARD_KEYS.matcher(name).matches()) {
+                throw invalid("'" + name
+                        + "' has no effect as a claim; move it into the entries of 'access', as 'shard_keys'");
+            }
         }
         long expiresAtMs = timeMs(claims, "exp", LEEWAY_SECONDS, Long.MAX_VALUE);
         if (nowMs >= expiresAtMs) {
@@ -110,7 +115,8 @@ final class TokenClaims {
         for (JsonNode entry : entries) {
             for (String member : entry.propertyNames()) {
                 if (!ENTRY_MEMBERS.contains(member) && entry.hasNonNull(member)) {
-                    throw invalid("Grape does not enforce '" + member + "' in an entry of 'access'; remove it");
+                    throw invalid("Grape does not enforce '" + member + "' in an entry of 'access'; "
+                            + UnknownMembers.advice(member, ENTRY_MEMBERS));
                 }
             }
             Grant grant = GRANTS.get(entry.path("access").asString(""));
