@@ -123,6 +123,7 @@ def test_earlier_time_is_read_copied_and_rewound_to(client):
     assert client.history(NAME, since=before).changes[-1].deleted == 1
     assert client.to_arrow(NAME, at=before.astimezone().replace(tzinfo=None)).num_rows == 2
     assert client.rewind(NAME, before, dry_run=True) == (1, 0, 0, 0, None)
+    assert client.history(NAME, since=timedelta(hours=1)).changes
     assert client.rewind(NAME, before, where="n = 1").undo_time > before
     assert client.count(NAME).count == 2
     with pytest.raises(grapedb.GrapeError, match="reaches from"):

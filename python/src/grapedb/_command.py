@@ -47,7 +47,7 @@ def run(client: QdrantClient, command: str, options: Mapping[str, Any], operands
     if process.returncode in (0, _SOME_ROWS_REJECTED) and output.startswith("{"):
         return json.loads(output)
     message = re.split("(?m)^grape: ", log, maxsplit=1)[-1].strip() or f"grape {command} exited with {process.returncode}: {output}"
-    message = message.replace("--api-key-file or GRAPE_API_KEY", "api_key")
+    message = message.partition("\nUsage: ")[0].replace("--api-key-file or GRAPE_API_KEY", "api_key")
     message = re.sub("--date-order (dmy|mdy|text)", 'date_order="\\1"', message)
     for name in options:
         message = re.sub(f"--{name.replace('_', '-')}(?![\\w-])", name, message)

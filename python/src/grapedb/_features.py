@@ -6,7 +6,7 @@ import inspect
 import json
 import tempfile
 from collections.abc import Collection, Sequence
-from datetime import datetime, timezone
+from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 from urllib.parse import quote
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 PointId = int | str | UUID
 Points = PointId | Sequence[PointId] | models.Filter
 ShardKey = int | str
-Time = datetime | str
+Time = datetime | timedelta | str
 Where = models.Filter | str | None
 
 _VERSION_MISMATCH = 412
@@ -67,7 +67,10 @@ class History(NamedTuple):
 
 
 class RewindResult(NamedTuple):
-    """The numbers of points that :meth:`GrapeClient.rewind` has changed. A rewind to ``undo_time`` undoes that."""
+    """The numbers of points that :meth:`GrapeClient.rewind` has changed.
+
+    A rewind to ``undo_time``, without ``only_missing``, undoes that and all later writes.
+    """
 
     restored: int
     reverted: int
@@ -137,7 +140,7 @@ class GrapeClient(QdrantClient):
 
         Args:
             where: A filter, or an expression such as ``"year < 2000"``.
-            at: An earlier time, as a datetime or as text such as ``"10 minutes ago"``.
+            at: An earlier time, as a datetime, a timedelta before now, or text such as ``"10 minutes ago"``.
         """
         self._run_on_points("collection copy", {"at": _time_argument(at)}, [source, target], where, shard_key)
 
@@ -327,6 +330,8 @@ def _time(text: str) -> datetime:
 
 def _time_argument(time: Time | None) -> str | None:
     """As everywhere in Python, a datetime without a zone is local."""
+    if isinstance(time, timedelta):
+        time = datetime.now(timezone.utc) - abs(time)
     return time.astimezone(timezone.utc).isoformat() if isinstance(time, datetime) else time
 
 

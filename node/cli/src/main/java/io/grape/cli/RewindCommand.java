@@ -102,7 +102,7 @@ final class RewindCommand extends ClientCommand {
                     result.expired()));
         }
         if (result.undoTime() != null) {
-            lines.add("To undo this, repeat the command with --to " + result.undoTime()
+            lines.add("To undo this and all later writes, repeat the command with --to " + result.undoTime()
                     + (isOnlyMissing ? " and without --only-missing" : ""));
         }
         return lines.stream();

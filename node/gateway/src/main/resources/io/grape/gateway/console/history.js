@@ -86,10 +86,11 @@ export function historyPage(name, signal) {
     /** @type {Rewind} */
     const planned = await run(`${path}/rewind`, { ...request, to: time.value, dry_run: true });
     const confirm = requires('write', h('button.danger', {}, 'Rewind'));
-    openDialog(`Rewind "${name}" to ${planned.to}?`, h('p', {}, `This would leave ${effect(planned)}`), confirm, async () => {
+    openDialog(`Rewind "${name}" to ${planned.to}?`, h('p', {}, `Preview: ${effect(planned)}`), confirm, async () => {
       /** @type {Rewind} */
       const done = await run(`${path}/rewind`, { ...request, to: planned.to });
-      report(`Rewound: ${effect(done)}${done.undo_time ? ` To undo this, rewind to ${done.undo_time}, without "Only deleted points".` : ''}`);
+      const undo = ` To undo this and all later writes, rewind to ${done.undo_time}${request.only_missing ? ', without "Only missing points"' : ''}.`;
+      report(`Rewound: ${effect(done)}${done.undo_time ? undo : ''}`);
     });
     return [];
   });
@@ -110,7 +111,7 @@ export function historyPage(name, signal) {
     card('Changes', live(signal, refresh, chart), span),
     outcome,
     card('Go back', form('form.past', preview,
-      field('Time, or choose a bar', time), field('Shard key', shardKey), field('Filter', where), field('Only deleted points', onlyMissing),
+      field('Time, or choose a bar', time), field('Shard key', shardKey), field('Filter', where), field('Only missing points', onlyMissing),
       h('div.actions', {},
         requires('admin', h('button', { type: 'button', onclick: () => time.reportValidity() && copy() }, 'Copy')),
         requires('write', h('button.primary', {}, 'Preview rewind'))))),
