@@ -1202,6 +1202,7 @@
         <field name="consistency" id="10" type="Consistency" description="Consistency level"/>
         <field name="withRows" id="11" type="BooleanType" description="Whether to return the rows as well as their count and digest"/>
         <field name="second" id="12" type="int64" description="The time, in seconds since the epoch"/>
+        <field name="needsAllVectors" id="14" type="BooleanType" description="Whether to fail with BAD_REQUEST if a vector of that time has been dropped, instead of leaving it out"/>
         <data name="omittedShards" id="13" type="varDataEncoding" description="Bitmap of the shards that are read from another group"/>
     </sbe:message>
     <sbe:message name="MarkTime" id="650" description="Logs the leader's time in a data group, which makes its history final up to that time">

@@ -59,9 +59,11 @@ public final class PastCollection {
             return new Sources(history.groups(), omitted, new GroupPages(router));
         }
         History available = ClusterHistory.read(router, collection, 0).toHistory();
-        throw ModelException.badRequest(
-                "the history of '" + collection.name() + "' does not have " + Instant.ofEpochSecond(second) + ": "
-                        + available.describeRange() + "; choose another time, or restore a backup");
+        String remedy = second > history.until()
+                ? "that time is in the future by the cluster's clock, so choose an earlier one"
+                : "choose another time, or restore a backup";
+        throw ModelException.badRequest("the history of '" + collection.name() + "' does not have "
+                + Instant.ofEpochSecond(second) + ": " + available.describeRange() + "; " + remedy);
     }
 
     /** Returns the time, without any fraction of a second. */
@@ -74,15 +76,28 @@ public final class PastCollection {
         return info;
     }
 
-    /** Returns a reader of the points. They include those that had expired but were not yet deleted. */
+    /**
+     * Returns a reader of the points. They include those that had expired but were not yet deleted. It fails with {@code BAD_REQUEST} if a
+     * vector of that time has been dropped.
+     */
     public RowTransfer rows() {
+        return rows(true);
+    }
+
+    /** Like {@link #rows}, but leaves out the vectors that have been dropped since. */
+    public RowTransfer rowsWithoutDroppedVectors() {
+        return rows(false);
+    }
+
+    private RowTransfer rows(boolean needsAllVectors) {
         return new RowTransfer(
                 router,
                 info,
-                range -> Retries.DEFAULT.repeatOn(code -> code == ErrorCode.COMPACTED, () -> read(range)));
+                range -> Retries.DEFAULT.repeatOn(
+                        code -> code == ErrorCode.COMPACTED, () -> read(range, needsAllVectors)));
     }
 
-    private List<GroupPage> read(ExportRange range) {
+    private List<GroupPage> read(ExportRange range, boolean needsAllVectors) {
         Sources known = sources;
         Sources current = known != null ? known : findSources(router, present, second);
         sources = current;
@@ -90,7 +105,8 @@ public final class PastCollection {
             return current.pages().read(range, current.omittedShards().keySet(), groupId -> {
                 byte[] omitted = Objects.requireNonNull(current.omittedShards().get(groupId))
                         .toByteArray();
-                ClientRequest request = router.request().exportPastRows(present, range, second, omitted);
+                ClientRequest request =
+                        router.request().exportPastRows(present, range, second, needsAllVectors, omitted);
                 return ClusterHistory.to(
                         request,
                         current.of(groupId).marked(),

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ public final class PastRows {
     private final RowCursor storeRows;
     private final List<Head> heads = new ArrayList<>();
     private final List<Column> denseColumns;
+    private final IntHashSet columnIds = new IntHashSet();
     private final Row scratch = new Row();
     private final List<Version> versions = new ArrayList<>();
     private int nextStoreRow;
@@ -87,6 +89,7 @@ public final class PastRows {
         this.denseColumns = view.columns().stream()
                 .filter(column -> column.kind() == Column.Kind.DENSE)
                 .toList();
+        view.columns().forEach(column -> columnIds.add(column.id()));
     }
 
     /** Adds the points from an id on. Together, the archives must have every write from the view's state to the store's compaction. */
@@ -162,7 +165,12 @@ public final class PastRows {
         if (versions.isEmpty()) {
             return view.read(storeRow, target);
         }
-        read(versions.getFirst(), target).remove(RowArchive.APPENDED_AT.id());
+        // An archive has a column of its own, and those that the store has dropped since.
+        for (int columnId : read(versions.getFirst(), target).columnIds()) {
+            if (columnId != Row.PAYLOAD && !columnIds.contains(columnId)) {
+                target.remove(columnId);
+            }
+        }
         if (!denseColumns.isEmpty() && appendedAt(versions.getFirst()) < 0) {
             Row last = storeRow != StoreView.NO_ROW ? view.read(storeRow, scratch) : read(deletedVersion(), scratch);
             for (Column column : denseColumns) {

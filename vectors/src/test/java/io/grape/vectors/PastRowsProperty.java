@@ -29,8 +29,9 @@ class PastRowsProperty {
     @TempDir
     private Path directory;
 
-    private final NavigableMap<Long, List<String>> states = new TreeMap<>();
+    private final NavigableMap<Long, List<Row>> states = new TreeMap<>();
     private final List<RowArchive> archives = new ArrayList<>();
+    private final List<Column> columns = new ArrayList<>(List.of(DENSE, SPARSE));
     private PointStore store;
 
     @AfterEach
@@ -61,6 +62,9 @@ class PastRowsProperty {
                 if (random.nextInt(25) == 0) {
                     states.put(store.sequence(), read(store.sequence()));
                 }
+                if (random.nextInt(500) == 0 && !columns.isEmpty()) {
+                    drop(columns.get(random.nextInt(columns.size())));
+                }
             }
             if (archives.isEmpty() || random.nextBoolean()) {
                 Path path = Files.createDirectory(directory.resolve("archive-" + generation));
@@ -80,6 +84,12 @@ class PastRowsProperty {
         }
     }
 
+    private void drop(Column column) {
+        columns.remove(column);
+        store.setColumns(columns);
+        states.values().forEach(rows -> rows.forEach(row -> row.remove(column.id())));
+    }
+
     private void write(Random random) {
         long id = random.nextInt(IDS) * 0x0777_0000_0000_0001L;
         Row row = new Row().reset(id, 0, store.sequence() + 1).putPayload(new byte[] {(byte) random.nextInt()});
@@ -87,11 +97,11 @@ class PastRowsProperty {
             case 0 -> store.delete(id, 0);
             case 1 -> store.setPayload(row);
             default -> {
-                if (random.nextInt(5) > 0) {
+                if (random.nextInt(5) > 0 && columns.contains(DENSE)) {
                     row.putDense(DENSE, new float[] {1, 2, random.nextInt(2)});
                 }
                 store.put(
-                        random.nextBoolean()
+                        random.nextBoolean() || !columns.contains(SPARSE)
                                 ? row
                                 : row.putSparse(SPARSE, new int[] {random.nextInt(3)}, new float[] {1}),
                         true);
@@ -101,7 +111,7 @@ class PastRowsProperty {
     }
 
     private PointStoreConfig config(int generation) {
-        return PointStoreConfig.of(directory.resolve("store-" + generation), List.of(DENSE, SPARSE), 1L << 30);
+        return PointStoreConfig.of(directory.resolve("store-" + generation), List.copyOf(columns), 1L << 30);
     }
 
     private void compact(int generation) {
@@ -115,18 +125,22 @@ class PastRowsProperty {
 
     private List<Long> wrongStates() {
         return states.keySet().stream()
-                .filter(sequence -> !read(sequence).equals(states.get(sequence)))
+                .filter(sequence -> !digests(read(sequence)).equals(digests(states.get(sequence))))
                 .toList();
     }
 
     /** A digest covers the version and every value. */
-    private List<String> read(long sequence) {
+    private static List<String> digests(List<Row> rows) {
+        return rows.stream().map(row -> row.idHigh() + " " + row.digest()).toList();
+    }
+
+    private List<Row> read(long sequence) {
         try (StoreView view = store.viewAt(sequence)) {
             PastRows rows = new PastRows(view, view.ascendingIds(0, 0, WorkMeter.UNLIMITED));
             archives.forEach(archive -> rows.addArchive(archive, 0, 0, WorkMeter.UNLIMITED));
-            List<String> points = new ArrayList<>();
+            List<Row> points = new ArrayList<>();
             while (rows.next()) {
-                points.add(rows.idHigh() + " " + rows.read(new Row()).digest());
+                points.add(rows.read(new Row()));
             }
             return points;
         }

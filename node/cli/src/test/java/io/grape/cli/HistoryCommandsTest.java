@@ -6,6 +6,8 @@ import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.History;
 import io.grape.model.Point;
+import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
 import io.grape.model.key.ShardKey;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
@@ -38,8 +40,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads and rewinds collections on a node with two data groups. */
 class HistoryCommandsTest {
@@ -188,10 +193,17 @@ class HistoryCommandsTest {
         notes.withShardKey(ANN).upsert(points(0, 3, 1));
         notes.withShardKey(BOB).upsert(points(0, 3, 1));
         List<String> good = contents("notes");
-        String rewind = "collection rewind notes --yes --to " + nextSecond(notes);
+        Instant before = nextSecond(notes);
+        String rewind = "collection rewind notes --yes --to " + before;
         notes.deleteShardKey(ANN);
         notes.withShardKey(BOB).upsert(points(2, 4, 2));
         notes.createShardKey(ShardKey.of("cy"));
+        assertThat(notes.history().changes().stream()
+                        .filter(period -> !period.time().isBefore(before))
+                        .reduce(History.Changes::plus))
+                .get()
+                .extracting(History.Changes::written, History.Changes::deleted)
+                .containsExactly(2L, 3L);
 
         assertThat(run(ExitCode.REJECTED, rewind + " --shard-key ann --shard-key anne"))
                 .contains("anne");
@@ -224,14 +236,45 @@ class HistoryCommandsTest {
         assertThat(run(ExitCode.REJECTED, "collection copy recent none --at", "10 minutes ago"))
                 .contains("reaches from " + recent.history().from());
         assertThat(run(ExitCode.REJECTED, "collection copy recent none --at " + first.plusSeconds(3600)))
-                .contains("reaches from");
+                .contains("reaches from", "in the future");
         assertThat(run(ExitCode.USAGE, "collection copy recent none --at 2027-01-05T09:30:00"))
                 .contains("no time zone");
         assertThat(client.findCollection("none")).isEmpty();
+    }
 
-        recent.addVector("other", VectorSpec.dense(2, Metric.DOT));
-        recent.dropVector("other");
-        assertThat(recent.history().from()).isAfter(first);
+    @Tag("extended")
+    @ParameterizedTest
+    @ValueSource(strings = {"never", "before", "after", "both"})
+    void droppedVectorLeavesTheRestOfTheHistory(String compaction) {
+        String name = "shrunk-" + compaction;
+        CollectionClient shrunk = create(name);
+        List<String> good = contents(name);
+        Instant withoutVectors = nextSecond(shrunk);
+        shrunk.addVector("dense", VectorSpec.dense(2, Metric.DOT));
+        shrunk.addVector("sparse", VectorSpec.sparse());
+        shrunk.upsert(points(0, 100, 1).stream()
+                .map(point -> point.vector("dense", Vector.dense(1, 2))
+                        .vector("sparse", Vector.sparse(new int[] {1}, new float[] {2})))
+                .toList());
+        Instant withVectors = deployBadly(shrunk);
+        if (compaction.equals("before") || compaction.equals("both")) {
+            shrunk.compact();
+        }
+        shrunk.dropVector("dense");
+        shrunk.dropVector("sparse");
+        shrunk.addVector("dense", VectorSpec.dense(2, Metric.DOT));
+        if (compaction.equals("after") || compaction.equals("both")) {
+            shrunk.compact();
+        }
+
+        run(ExitCode.OK, "collection copy " + name + " " + name + "-old --at " + withoutVectors);
+        assertThat(contents(name + "-old")).isEqualTo(good);
+        assertThat(run(ExitCode.REJECTED, "collection copy " + name + " none --at " + withVectors))
+                .contains("vector 'dense'", "rewind");
+        assertThat(run(ExitCode.OK, "collection rewind " + name + " --yes --to " + withVectors))
+                .contains("25 points restored, 30 reverted, 10 deleted");
+        assertThat(contents(name)).isEqualTo(good);
+        assertThat(shrunk.count(Filter.hasVector("dense")).points()).isZero();
     }
 
     @Test

@@ -235,7 +235,7 @@ abstract class ScopeIsolationTest {
         return switch (operation) {
             case EXPORT_PINNED_ROWS -> request.exportPinnedRows(theirs, range, 1, 1, new byte[0]);
             case READ_HISTORY -> request.readHistory(theirs, 0);
-            default -> request.exportPastRows(theirs, range, Instant.now().getEpochSecond(), new byte[0]);
+            default -> request.exportPastRows(theirs, range, Instant.now().getEpochSecond(), true, new byte[0]);
         };
     }
 

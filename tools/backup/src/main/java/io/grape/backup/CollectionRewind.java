@@ -61,7 +61,7 @@ public record CollectionRewind(GrapeClient client, List<ShardKey> shardKeys, Fil
     public Result run(CollectionInfo collection, Instant time, boolean isPreview, LongConsumer progress) {
         RewindWriter writer = new RewindWriter(client, collection, isOnlyMissing, isPreview);
         Comparison comparison = new Comparison(
-                collection, client.bulk().atTime(collection, time).rows(), writer, progress);
+                collection, client.bulk().atTime(collection, time).rowsWithoutDroppedVectors(), writer, progress);
         try {
             // A misspelt key must fail the rewind before any other is written.
             shardKeys.forEach(comparison::requireKey);

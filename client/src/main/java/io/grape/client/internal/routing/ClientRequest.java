@@ -215,12 +215,13 @@ public final class ClientRequest {
 
     /** @param omittedShards bitmap of the shards to leave out */
     public ClientRequest exportPastRows(
-            CollectionInfo collection, ExportRange range, long second, byte[] omittedShards) {
+            CollectionInfo collection, ExportRange range, long second, boolean needsAllVectors, byte[] omittedShards) {
         var encoder = new ExportPastRowsEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.from().high(range.from().high()).low(range.from().low());
         encoder.until().high(range.until().high()).low(range.until().low());
         encoder.pageBytes(range.pageBytes()).withRows(flag(range.withRows()));
-        encoder.second(second).putOmittedShards(omittedShards, 0, omittedShards.length);
+        encoder.second(second).needsAllVectors(flag(needsAllVectors));
+        encoder.putOmittedShards(omittedShards, 0, omittedShards.length);
         return finishEncoding(encoder.limit()).inCollection(collection);
     }
 

@@ -15,6 +15,7 @@ import io.grape.common.security.Principal;
 import io.grape.engine.stage.StageExecutor;
 import io.grape.model.Checks;
 import io.grape.model.PointId;
+import io.grape.model.schema.VectorColumn;
 import io.grape.shards.ShardCoverage;
 import io.grape.store.backup.BackupPins;
 import io.grape.store.backup.PinnedState;
@@ -35,6 +36,7 @@ import io.grape.vectors.search.StoreView;
 import java.nio.ByteOrder;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -132,6 +134,13 @@ public final class ExportHandler implements ReadHandler {
         Principal caller = replies.principal(request.sessionId());
         try (PastView past = history.openAt(collection, group.data().shards().owned(), caller, message.second())) {
             if (past != null) {
+                Optional<VectorColumn> dropped = past.droppedVector();
+                if (dropped.isPresent() && message.needsAllVectors() == BooleanType.TRUE) {
+                    return request.reject(
+                            ErrorCode.BAD_REQUEST,
+                            "the vector '" + dropped.get().name() + "' of that time has been dropped, and history does"
+                                    + " not keep its values; rewind the rest, choose a time without it, or restore a backup");
+                }
                 replyWithin(without(past.shards(), omitted), group, 0, past.view(), past.archives(), meter);
                 return ErrorCode.OK;
             }

@@ -1,5 +1,7 @@
 package io.grape.store.apply;
 
+import io.grape.model.key.StoredIds;
+import io.grape.model.schema.Sharding;
 import io.grape.platform.HotPath;
 import io.grape.store.catalog.Collection;
 import io.grape.store.history.Timeline;
@@ -18,6 +20,7 @@ final class PointWriter {
     private final Timeline timeline;
     private @Nullable Collection target;
     private int collectionId;
+    private boolean hasShardKeys;
     private long index;
     private int featureVersion;
     private long changedPoints;
@@ -35,6 +38,7 @@ final class PointWriter {
         featureVersion = activeFeatureVersion;
         target = collection;
         collectionId = collection.id();
+        hasShardKeys = collection.schema().sharding() == Sharding.BY_KEY;
         index = entryIndex;
         timeline.beforeWrite(collection);
         return this;
@@ -49,7 +53,7 @@ final class PointWriter {
     @HotPath
     void put(Row row) {
         store().put(row, featureVersion);
-        writtenInEntry++;
+        writtenInEntry += isPoint(row.idHigh()) ? 1 : 0;
         onChanged(row.idHigh(), row.idLow(), row.valueBytes());
     }
 
@@ -65,7 +69,7 @@ final class PointWriter {
     boolean delete(long idHigh, long idLow) {
         onChanged(idHigh, idLow, 0);
         boolean existed = store().delete(idHigh, idLow);
-        deletedInEntry += existed ? 1 : 0;
+        deletedInEntry += existed && isPoint(idHigh) ? 1 : 0;
         return existed;
     }
 
@@ -92,6 +96,11 @@ final class PointWriter {
         if (shards.tracksChanges()) {
             shards.onPointChanged(collectionId, idHigh, idLow, index);
         }
+    }
+
+    @HotPath
+    private boolean isPoint(long idHigh) {
+        return !hasShardKeys || !StoredIds.isKeyRecord(idHigh);
     }
 
     @HotPath

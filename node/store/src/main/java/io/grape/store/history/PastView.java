@@ -1,20 +1,23 @@
 package io.grape.store.history;
 
+import io.grape.engine.StorageColumns;
+import io.grape.model.schema.VectorColumn;
 import io.grape.vectors.RowArchive;
 import io.grape.vectors.search.StoreView;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 
 /** A collection's rows at an earlier time, which stay readable until this is closed. Not thread-safe. */
 public final class PastView implements AutoCloseable {
-    private final BitSet shards;
+    private final CollectionTimeline.State state;
     private final StoreView view;
     private final List<ArchiveSegment> segments = new ArrayList<>();
     private final List<RowArchive> archives = new ArrayList<>();
 
-    PastView(BitSet shards, StoreView view) {
-        this.shards = shards;
+    PastView(CollectionTimeline.State state, StoreView view) {
+        this.state = state;
         this.view = view;
     }
 
@@ -30,7 +33,14 @@ public final class PastView implements AutoCloseable {
 
     /** Returns the shards that the group had. The rows may also belong to others. */
     public BitSet shards() {
-        return shards;
+        return state.shards();
+    }
+
+    /** Returns a vector of that time that has been dropped since, and which the rows therefore lack. */
+    public Optional<VectorColumn> droppedVector() {
+        return state.collection().schema().columns().stream()
+                .filter(vector -> !view.columns().contains(StorageColumns.column(vector)))
+                .findFirst();
     }
 
     /** Returns what the store still has of that time. */

@@ -317,8 +317,8 @@ public final class ReplicaHistory implements AutoCloseable {
             states.put(lookup, state);
         }
         PointStore store = MappedStore.of(collection.store()).points();
-        PastView view = new PastView(state.shards(), store.viewAt(state.sequence()));
-        // The view must not have begun after a vector was dropped.
+        PastView view = new PastView(state, store.viewAt(state.sequence()));
+        // The view must not have begun after a break.
         if (lookup.revision() == timeline.revision() && addArchives(view, collection.id(), store.oldestSequence())) {
             return view;
         }

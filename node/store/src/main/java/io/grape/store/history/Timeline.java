@@ -4,7 +4,6 @@ import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Names;
 import io.grape.platform.HotPath;
 import io.grape.store.catalog.Collection;
-import io.grape.vectors.model.Column;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Queue;
@@ -134,16 +133,13 @@ public final class Timeline {
     }
 
     /** Call before a collection is created or altered. */
-    public void beforeDefinition(@Nullable Collection existing, CollectionDefinition next, List<Column> nextColumns) {
+    public void beforeDefinition(@Nullable Collection existing, CollectionDefinition next) {
         if (localClock == null || (existing != null && existing.definition().equals(next))) {
             return;
         }
         // Until a restore or copy has its name, it has only some of its points.
         if (existing == null || Names.isStaging(existing.name())) {
             add(new Mark(next.id(), Mark.Kind.CREATION, second, 0));
-        } else if (!nextColumns.containsAll(existing.columns())) {
-            // The values of a dropped vector are not kept.
-            add(new Mark(next.id(), Mark.Kind.BREAK, second, 0));
         } else {
             add(new Mark(
                     next.id(),

@@ -165,7 +165,7 @@ public final class ReplicaStores {
     private Collection createOrAlter(CollectionDefinition definition) {
         Collection existing = collections.byIdIncludingDropped(definition.id());
         List<Column> columns = StorageColumns.columns(definition.schema());
-        history.timeline().beforeDefinition(existing, definition, columns);
+        history.timeline().beforeDefinition(existing, definition);
         if (existing != null && !existing.columns().equals(columns)) {
             existing.store().setColumns(columns);
         }

@@ -64,7 +64,7 @@ class ReplicaHistoryTest {
         keeper.start(() -> reachedSecond.get() * 1000);
         reopen(0);
         history.timeline().onTime(second * 1000);
-        history.timeline().beforeDefinition(null, films.definition(), films.columns());
+        history.timeline().beforeDefinition(null, films.definition());
     }
 
     private void reopen(long checkpointIndex) {
@@ -267,7 +267,7 @@ class ReplicaHistoryTest {
         overwrite();
         overwrite();
         CollectionDefinition renamed = collection.definition().name("ours");
-        history.timeline().beforeDefinition(collection, renamed, collection.columns());
+        history.timeline().beforeDefinition(collection, renamed);
         collection = new Collection(renamed, collection.store());
         overwrite();
         Principal scoped = new Principal("key", Role.READ, List.of("ours"));
