@@ -143,6 +143,8 @@ class DiskFullSystemTest {
             points.upsert(pointsOf(2));
             points.compact();
             disk.leaveFree(36);
+            // The node polls the free space, and no real writer fills a disk between two polls.
+            Wait.until("the node to notice", () -> reportedFreeBytes(grape) <= 36 << 20);
             assertThat(points.history().from()).isBeforeOrEqualTo(written.plusSeconds(1));
 
             if (isByFilter) {
@@ -155,6 +157,17 @@ class DiskFullSystemTest {
 
             assertThat(points.history().from()).isAfter(written.plusSeconds(1));
         }
+    }
+
+    private static double reportedFreeBytes(EmbeddedGrape grape) {
+        return grape.node()
+                .statusPages()
+                .get("/metrics", "")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("grape_disk_free_bytes"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
     }
 
     private static List<Point> pointsOf(float component) {
