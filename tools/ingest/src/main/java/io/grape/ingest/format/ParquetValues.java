@@ -128,7 +128,7 @@ record ParquetValues(ColumnReaders readers) {
         for (int i = from; i < to; i++) {
             byte[] bytes = values.buffer(i);
             int start = values.start(i);
-            floats[i - from] = Float.float16ToFloat((short) (bytes[start] & 0xFF | bytes[start + 1] << Byte.SIZE));
+            floats[i - from] = Float.float16ToFloat((short) ((bytes[start] & 0xFF) | (bytes[start + 1] << Byte.SIZE)));
         }
         return floats;
     }
