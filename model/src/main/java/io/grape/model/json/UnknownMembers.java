@@ -84,10 +84,8 @@ public final class UnknownMembers {
         if (meant != null && known.contains(meant)) {
             return "did you mean " + Checks.quote(meant) + "?";
         }
-        if (EARLIER_TIMES.contains(words(name))) {
-            return "to read an earlier time, copy the collection at that time";
-        }
-        return known.isEmpty() ? "remove it" : "expected " + String.join(", ", known);
+        String valid = known.isEmpty() ? "remove it" : "expected " + String.join(", ", known);
+        return EARLIER_TIMES.contains(words(name)) ? valid + "; only a copy reads an earlier time" : valid;
     }
 
     private static @Nullable String resembled(String name, List<String> known) {
